@@ -38,7 +38,7 @@ const AFTER_US = 1_000
 
 /** Null for a seed that breaks nothing. */
 export function minimise(options: MinimiseOptions): Minimised | null {
-  let recorded: Recording = { deeds: [], asks: [] }
+  let recorded: Recording = { deeds: [], asks: [], peaceUs: 0 }
   const { mode, seed, bug = 'none' } = options
   const found = simulate({
     ...{ mode, seed, bug },
@@ -102,24 +102,23 @@ class Search {
   /** Where it broke under faults, all that was to come after it goes at once. */
   #endEarly(): void {
     const atUs = (this.#result.violation?.atUs ?? 0) + AFTER_US
-    const { chaosUs } = { ...drawTrial(this.#options.mode, this.#options.seed).scenario, ...this.#changes }
-    if (atUs >= chaosUs || !this.#mayTry()) return
-    const { deeds, asks } = this.#recorded
-    const early = { deeds: deeds.filter((deed) => deed.atUs <= atUs), asks: asks.filter((ask) => ask.atUs <= atUs) }
-    this.#breaks(early, { ...this.#changes, chaosUs: atUs, mostChaosUs: atUs })
+    const { deeds, asks, peaceUs } = this.#recorded
+    if (atUs >= peaceUs || !this.#mayTry()) return
+    const early = { deeds: deeds.filter((deed) => deed.atUs <= atUs), asks: asks.filter((ask) => ask.atUs <= atUs), peaceUs: atUs }
+    this.#breaks(early, this.#changes)
   }
 
   #dropFaults(): void {
-    const { deeds, asks } = this.#recorded
+    const { deeds, ...others } = this.#recorded
     const faults = [...new Set(deeds.map(({ fault }) => fault))]
     const still = (some: readonly number[]): boolean =>
-      this.#breaks({ deeds: deeds.filter(({ fault }) => some.includes(fault)), asks }, this.#changes)
+      this.#breaks({ ...others, deeds: deeds.filter(({ fault }) => some.includes(fault)) }, this.#changes)
     fewest(faults, still, this.#mayTry)
   }
 
   #dropAsks(): void {
-    const { deeds, asks } = this.#recorded
-    fewest(asks, (some) => this.#breaks({ deeds, asks: some }, this.#changes), this.#mayTry)
+    const { asks, ...others } = this.#recorded
+    fewest(asks, (some) => this.#breaks({ ...others, asks: some }, this.#changes), this.#mayTry)
   }
 
   #calm(): void {

@@ -24,6 +24,8 @@ export interface DoneAsk {
 export interface Recording {
   readonly deeds: readonly DoneDeed[]
   readonly asks: readonly DoneAsk[]
+  /** Then every fault is over. */
+  readonly peaceUs: number
 }
 
 /** Stands between the fault mix and the world, and writes down what passes. */

@@ -52,6 +52,7 @@ export class Run implements Stage {
   readonly #clients = new Map<EndpointId, ClientAtWork>()
   readonly #outcomes = { ok: 0, fail: 0, info: 0 }
   #asking = true
+  #peaceUs: number
   #changed: (certain: boolean) => void = () => undefined
   #operations = 0
   #last: OperationResult | null = null
@@ -63,6 +64,7 @@ export class Run implements Stage {
     this.#recorded = recorded
     const { scenario, monitor } = trial
     this.#trial = trial
+    this.#peaceUs = recorded?.peaceUs ?? scenario.chaosUs
     this.#random = seeded(`${scenario.seed}/clients`)
     this.#members = seeded(`${scenario.seed}/members`)
     this.#world = new World({
@@ -81,7 +83,7 @@ export class Run implements Stage {
 
   /** What was done and asked until peace. */
   get recording(): Recording {
-    return { deeds: this.#arena.deeds, asks: this.#asks }
+    return { deeds: this.#arena.deeds, asks: this.#asks, peaceUs: this.#peaceUs }
   }
 
   /** What clients asked and were answered, for the checkers. */
@@ -168,14 +170,17 @@ export class Run implements Stage {
     const { scenario, floorOps } = this.#trial
     if (this.#recorded !== null) {
       this.#again = new Again(this.#world, this.#recorded, (asked) => this.#tryAsk(asked))
-      this.#world.runUntil(scenario.chaosUs)
+      this.#world.runUntil(this.#peaceUs)
       this.chaosOk = this.#outcomes.ok
       return
     }
     for (const id of scenario.clients) this.#askSoon(this.#addClient(id))
     this.#nemesis.start()
-    this.#world.runUntil(scenario.chaosUs)
-    while (this.#outcomes.ok < floorOps && this.nowUs < scenario.mostChaosUs) this.#world.runUntil(this.nowUs + SECOND)
+    this.#world.runUntil(this.#peaceUs)
+    while (this.#outcomes.ok < floorOps && this.nowUs < scenario.mostChaosUs) {
+      this.#peaceUs = this.nowUs + SECOND
+      this.#world.runUntil(this.#peaceUs)
+    }
     this.chaosOk = this.#outcomes.ok
   }
 

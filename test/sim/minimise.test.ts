@@ -1,9 +1,11 @@
 /** A recorded run can be done again, and a failing one made small. */
 import { describe, expect, test } from 'vitest'
+import { dynamo } from '../../src/modes/dynamo/dynamo.ts'
 import { raft } from '../../src/modes/raft/raft.ts'
 import { minimise } from '../../src/sim/minimise.ts'
 import type { Recording } from '../../src/sim/recording.ts'
 import { type SimResult, simulate } from '../../src/sim/simulate.ts'
+import { drawTrial } from '../../src/sim/trials.ts'
 
 const bug = 'commit-minority'
 
@@ -40,4 +42,15 @@ describe('a run that broke a rule', () => {
   test('is all there is to make small', () => {
     expect(minimise({ mode: raft, seed: 3 })).toBeNull()
   })
+})
+
+test('faults that went on until enough was done are all done again before peace', () => {
+  // Here 35 s, where the scenario has 33.
+  const seed = 663_474_090
+  const recordings: Recording[] = []
+  expect(simulate({ mode: dynamo, seed, onRecording: (recording) => recordings.push(recording) }).verdict).toBe('valid')
+  const [recorded] = recordings
+  if (recorded === undefined) throw new Error('no recording')
+  expect(recorded.peaceUs).toBeGreaterThan(drawTrial(dynamo, seed).scenario.chaosUs)
+  expect(simulate({ mode: dynamo, seed, recorded }).verdict).toBe('valid')
 })
