@@ -2,6 +2,7 @@
 import type { HistoryEvent } from '../history/types.ts'
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
+import { SECOND } from '../machine/time.ts'
 import { convergesWithinUs } from '../modes/dynamo/rest.ts'
 import { type DynamoOptions, readOptions } from '../modes/dynamo/settings.ts'
 import type { Mode } from '../modes/mode.ts'
@@ -19,6 +20,8 @@ import type { Ask, Script, Stage, Trial } from './trial.ts'
 const FLOOR_OPS = 100
 /** Who is up again must be seen to be, and that in its turn, each thrice what it needs on average. */
 const DETECTIONS = 12
+/** Nobody waits for a read repair, and a calm network delivers it long before this. */
+const REPAIRED_US = SECOND
 
 interface Pending {
   readonly ask: Ask
@@ -115,11 +118,17 @@ export class DynamoTrial implements Trial, Script {
     return convergesWithinUs({ ...this.#options, antiEntropy: true }, nodes) + DETECTIONS * this.#options.detectorUs
   }
 
-  /** Without anti-entropy it is reads that mend: each key, of all its homes. */
+  /**
+   * Without anti-entropy it is reads that mend: each key, of all its homes. Twice: who is repaired may know of a write that it was minted a second
+   * time, and that this event was replaced. That is told by its next answer.
+   */
   #readThrough(stage: Stage, budgetUs: number): void {
     // Only once all hear each other again, and those who came or went have what is theirs.
     stage.rest(budgetUs)
-    for (const key of this.#graph.keys()) stage.mustAnswer({ f: 'get', key, value: null, options: { r: String(this.#options.n) } })
+    for (let round = 1; round <= 2; round++) {
+      for (const key of this.#graph.keys()) stage.mustAnswer({ f: 'get', key, value: null, options: { r: String(this.#options.n) } })
+      stage.rest(REPAIRED_US)
+    }
   }
 
   #readAll(stage: Stage): void {
