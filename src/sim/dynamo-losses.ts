@@ -46,6 +46,8 @@ export class Losses {
   readonly #suspicions = new Map<string, Suspicion[]>()
   /** By node and key: the era in which it let the key go last. */
   readonly #let = new Map<string, number>()
+  /** By node and key: the writes that it had on its disk as hints, and has handed on. */
+  readonly #handedOn = new Map<string, Set<string>>()
   /** By node: the writes that went with its disk. */
   readonly #wentWith = new Map<EndpointId, Set<string>>()
   readonly #rings: Rings
@@ -161,6 +163,9 @@ export class Losses {
   /** Its record that the hint is no longer needed is written. */
   hintGone(holder: Records, key: string, home: EndpointId, before: Copy): void {
     const { node } = holder
+    const synced = holder.synced.hints.get(key)?.get(home)
+    if (synced !== undefined)
+      this.#handedOn.set(`${node} ${key}`, new Set([...(this.#handedOn.get(`${node} ${key}`) ?? []), ...opsOf(synced)]))
     const ring = this.#ringOf(holder)
     // What is for a home that is none any more went to those that are.
     const asked = [home, ...(ring?.homes(ring.partitionOf(key)) ?? [])]
@@ -216,7 +221,7 @@ export class Losses {
       return
     }
     const having = [...this.#nodes.values()].filter(
-      (node) => this.#disks.holds(node, key, op) !== 'uncovered' || this.#hadIt(node, key, era),
+      (node) => this.#disks.holds(node, key, op) !== 'uncovered' || this.#hadIt(node, key, era) || this.#hasHandedOn(node, key, op),
     )
     if (having.length < needed && !this.isExcused(op))
       throw new Violation(
@@ -228,6 +233,11 @@ export class Losses {
   /** Since it was asked the node has lost its disk, or let the key go. */
   #hadIt(node: Records, key: string, era: number): boolean {
     return Math.max(node.wipedEra, this.#let.get(`${node.node} ${key}`) ?? 0) > era
+  }
+
+  /** A stand-in may be done before the client hears of its write. One that leaves may give its hint to a node that has the write already. */
+  #hasHandedOn({ node }: Records, key: string, op: string): boolean {
+    return this.#graph.coverage(this.#handedOn.get(`${node} ${key}`) ?? [], op) !== 'uncovered'
   }
 
   #mustBeSomewhere(key: string, op: string): boolean {

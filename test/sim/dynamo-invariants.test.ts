@@ -168,6 +168,21 @@ describe('no acknowledged write lost', () => {
     expect(letsGoAfter(1, false)).toThrow(/c1.1 of k is on no disk any more/)
   })
 
+  test('a stand-in that has handed its hint on counts for the write in it, if that was on its disk', () => {
+    const answered = (inHint: string, how: 'store' | 'write'): (() => void) => {
+      const nodes = cluster()
+      nodes.down('n1', 'n3')
+      nodes.store('n1', record(copyOf(['c1.1 n1:1', 'c2.1 n1:2'])))
+      nodes.answer('c1.1')
+      nodes[how]('n2', hint('n3', copyOf([inHint])))
+      nodes.store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })
+      return () => nodes.answer('c2.1', [], 'ok', 2)
+    }
+    expect(answered('c2.1 n1:2', 'store')).not.toThrow()
+    expect(answered('c2.1 n1:2', 'write')).toThrow(/only n1 had it on a disk/)
+    expect(answered('c1.1 n1:1', 'store')).toThrow(/only n1 had it on a disk/)
+  })
+
   test('a write that no disk has is acknowledged, of a key that was deleted and reaped before', () => {
     const { store, answer } = cluster()
     store('n1', record(tombstone(copyOf(['c1.1 n1:1']))))
