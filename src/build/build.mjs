@@ -1,6 +1,6 @@
 // Bundles the product with esbuild: one file for each program that starts on its own, so that a node process loads only what it runs.
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { build } from 'esbuild'
 import { mendInk } from './mend-ink.mjs'
 import { draftFolder, publish } from './publish.mjs'
@@ -60,7 +60,6 @@ const common = {
 }
 
 const programs = {
-  shim: 'src/net/worker.ts',
   load: 'src/client/load-worker.ts',
   check: 'src/check/worker.ts',
   report: 'src/report/page/worker.ts',
@@ -103,6 +102,32 @@ const inParts = {
   outExtension: { '.js': '.mjs' },
 }
 
+/** The programs that each start of a lab waits for. */
+const awaited = {
+  shim: 'src/net/worker.ts',
+  ...Object.fromEntries(readdirSync('src/host/programs').map((file) => [`node-${basename(file, '.ts')}`, `src/host/programs/${file}`])),
+}
+
+/** A module of Node's own is loaded only if the bundle uses something of it. */
+const usedBuiltins = {
+  name: 'used-builtins',
+  setup({ onResolve }) {
+    onResolve({ filter: /^node:/ }, ({ path }) => ({ path, external: true, sideEffects: false }))
+  },
+}
+
+/**
+ * One CommonJS file each. A node runs with flags for V8, and then Node 20 compiles each module of its own anew. So a node should need few
+ * of them, and not the loader of ES modules.
+ */
+const quickStart = {
+  format: 'cjs',
+  outExtension: { '.js': '.cjs' },
+  plugins: [usedBuiltins],
+  define: { ...common.define, 'import.meta.url': '__url' },
+  banner: { js: "'use strict';const __url=require('node:url').pathToFileURL(__filename).href;" },
+}
+
 const draft = draftFolder('dist')
 const results = await Promise.all([
   ...Object.entries(programs).map(([name, entry]) => build({ ...common, entryPoints: { [name]: entry }, outdir: draft })),
@@ -112,8 +137,7 @@ const results = await Promise.all([
     entryPoints: { cli: 'src/cli/main.ts', api: 'src/api.ts' },
     outdir: draft,
   }),
-  // Apart from the command: a server shall not read what both share in many small files.
-  build({ ...common, ...inParts, entryPoints: { node: 'src/host/main.ts' }, outdir: draft }),
+  build({ ...common, ...quickStart, entryPoints: awaited, outdir: draft }),
   build({
     ...common,
     entryPoints: { top: 'src/dashboard/main.ts' },
@@ -134,6 +158,12 @@ writeFileSync(`${draft}/THIRD-PARTY.txt`, licences(results).join(`\n${'-'.repeat
 publish({
   dist: 'dist',
   draft,
-  entries: ['cli.mjs', 'api.mjs', 'node.mjs', 'top/top.cjs', ...Object.keys(programs).map((name) => `${name}.js`)],
+  entries: [
+    'cli.mjs',
+    'api.mjs',
+    'top/top.cjs',
+    ...Object.keys(awaited).map((name) => `${name}.cjs`),
+    ...Object.keys(programs).map((name) => `${name}.js`),
+  ],
   copies: ['api.d.ts', 'THIRD-PARTY.txt'],
 })

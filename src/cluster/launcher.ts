@@ -142,5 +142,5 @@ export function nodeFlags({ youngMb = 1 }: Pick<Mode, 'youngMb'>): readonly stri
 }
 
 function defaultCommand(mode: Mode): readonly string[] {
-  return [process.execPath, ...nodeFlags(mode), bundlePath('node.mjs')]
+  return [process.execPath, ...nodeFlags(mode), bundlePath(`node-${mode.name}.cjs`)]
 }

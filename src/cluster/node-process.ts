@@ -293,8 +293,11 @@ export class NodeProcess {
   }
 }
 
-/** The lab's own debugger, hooks and coverage must not start inside every node. */
+/**
+ * The lab's own debugger, hooks and coverage must not start inside every node. Nor does a node speak TLS: with the extra certificates that
+ * schools and companies set for their proxies, Node 20 reads all certificates at its start, which takes twice as long as the start itself.
+ */
 function nodeEnvironment(): NodeJS.ProcessEnv {
-  const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...rest } = process.env
+  const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, NODE_EXTRA_CA_CERTS: _certificates, ...rest } = process.env
   return rest
 }

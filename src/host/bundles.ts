@@ -4,8 +4,8 @@ import { packagePath } from '../package.ts'
 
 export type Bundle =
   | 'top/top.cjs'
-  | 'node.mjs'
-  | 'shim.js'
+  | `node-${string}.cjs`
+  | 'shim.cjs'
   | 'load.js'
   | 'check.js'
   | 'report.js'
@@ -23,5 +23,5 @@ export type Bundle =
  */
 export function bundlePath(name: Bundle): string {
   const beside = fileURLToPath(new URL(name, import.meta.url))
-  return existsSync(beside) ? beside : packagePath(`dist/${name.replace(/\.mjs$/, '.js')}`)
+  return existsSync(beside) ? beside : packagePath(`dist/${name}`)
 }

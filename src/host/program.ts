@@ -1,14 +1,13 @@
 /** A node as a real process: the loop of an endpoint, with a disk under it and a line to the lab beside it. */
 import { writeSync } from 'node:fs'
 import { clockRuleOf } from '../machine/clock-rule.ts'
-import type { Chore, Machine } from '../machine/contract.ts'
+import type { Chore, EndpointId, Machine } from '../machine/contract.ts'
 import { seeded, seedOfLife } from '../machine/random.ts'
 import { leadWordsOf } from '../modes/lead-words.ts'
 import type { Mode } from '../modes/mode.ts'
 import { NodeCore } from '../node/core.ts'
 import { NOTHING_STORED, type Turn } from '../node/types.ts'
 import { BentClock } from './clock.ts'
-import { collectGarbage } from './collect.ts'
 import { crc32 } from './crc32.ts'
 import { NodeDisk } from './disk.ts'
 import { type Addresses, Endpoint } from './endpoint.ts'
@@ -18,7 +17,7 @@ import { keyCopy } from './key-copy.ts'
 import { Lifeline } from './lifeline.ts'
 import { ParentLine } from './parent-line.ts'
 import { StallProbe } from './stall-probe.ts'
-import { Chores } from './tasks/chores.ts'
+import type { Chores } from './tasks/chores.ts'
 
 const HALT_CODE = 70
 /** A shorter log leaves too little behind to spend a collection on. */
@@ -37,7 +36,7 @@ export class NodeProgram {
   #core: NodeCore | null = null
   #disk: NodeDisk | null = null
   #endpoint: Endpoint | null = null
-  #chores: Chores | null = null
+  #chores: Promise<Chores> | null = null
   #stalls: StallProbe | null = null
   #statusTimer: NodeJS.Timeout | null = null
   #statuses = 0
@@ -173,7 +172,7 @@ export class NodeProgram {
     for (const write of writes) this.#disk?.begin(write)
     if (events.length > 0) this.#line.events(events)
     // The first turn has replayed the log.
-    if (this.#replayedBytes > LONG_LOG_BYTES) collectGarbage()
+    if (this.#replayedBytes > LONG_LOG_BYTES) void import('./collect.ts').then(({ collectGarbage }) => collectGarbage())
     this.#replayedBytes = 0
     // Who hears the first answer of a new leader must not take it for a follower.
     if (this.#statuses === 0 || events.some(({ type }) => type === lead)) this.#report()
@@ -183,11 +182,17 @@ export class NodeProgram {
   #do(chore: Chore): void {
     const { dataDir, id } = this.#config
     if (dataDir === null) throw new Error('only a node with a disk has a place for files')
-    this.#chores ??= new Chores(dataDir, id, (done, answer) => {
+    this.#chores ??= this.#openChores(dataDir, id)
+    void this.#chores.then((chores) => chores.begin(chore))
+  }
+
+  /** Few nodes ever have one, and threads take time to load. */
+  async #openChores(dataDir: string, id: EndpointId): Promise<Chores> {
+    const { Chores } = await import('./tasks/chores.ts')
+    return new Chores(dataDir, id, (done, answer) => {
       this.#core?.control({ type: 'chore-done', id: done, answer })
       this.#endpoint?.wake()
     })
-    this.#chores.begin(chore)
   }
 
   #report(): void {

@@ -1,6 +1,6 @@
 /**
  * What a protocol brings to the house: its machines, settings, known-bad variants, health rule, expect subjects and checks.
- * All pure. A new protocol is a folder beside this file and one line in `registry.ts` and in `load-mode.ts`.
+ * All pure. A new protocol is a folder beside this file with one line in `registry.ts`, and its program in `host/programs/`.
  */
 import type { EndpointId, Machine } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'

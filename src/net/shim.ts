@@ -39,7 +39,7 @@ interface Waiting {
 /** Starts the relay thread and does not wait for it: what is asked meanwhile is answered when it is up, or rejected if it never is. */
 export function startShim({ seed, startNs }: ShimOptions): Shim {
   const data: ShimWorkerData = { seed: String(seed), startNs }
-  const thread = new RelayThread(new Worker(bundlePath('shim.js'), { workerData: data, name: 'shim', execArgv: [] }))
+  const thread = new RelayThread(new Worker(bundlePath('shim.cjs'), { workerData: data, name: 'shim', execArgv: [] }))
   return {
     open: (id) => thread.ask<'open'>({ type: 'open', id }),
     attach: async (id, realPort) => void (await thread.ask<'attach'>({ type: 'attach', id, port: realPort })),

@@ -1,4 +1,4 @@
-/** The shim as the lab has it: a thread of its own and real sockets. Needs the built `dist/shim.js`. */
+/** The shim as the lab has it: a thread of its own and real sockets. Needs the built `dist/shim.cjs`. */
 import { createSocket } from 'node:dgram'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { seeded } from '../../src/machine/random.ts'

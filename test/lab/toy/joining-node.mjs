@@ -2,4 +2,4 @@
 const config = JSON.parse(process.argv.pop())
 const members = config.members.includes(config.id) ? config.members : [...config.members, config.id]
 process.argv.push(JSON.stringify({ ...config, members }))
-await import('../../../dist/node.js')
+await import('../../../dist/node-raft.cjs')

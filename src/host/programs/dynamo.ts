@@ -1,0 +1,4 @@
+import { dynamo } from '../../modes/dynamo/dynamo.ts'
+import { runNode } from '../main.ts'
+
+runNode(dynamo)

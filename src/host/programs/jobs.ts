@@ -1,0 +1,4 @@
+import { jobs } from '../../modes/jobs/jobs.ts'
+import { runNode } from '../main.ts'
+
+runNode(jobs)

@@ -1,0 +1,4 @@
+import { primary } from '../../modes/primary/primary.ts'
+import { runNode } from '../main.ts'
+
+runNode(primary)
