@@ -19,6 +19,11 @@ export function isClient(id: EndpointId): boolean {
   return /^[cl]\d+$/.test(id)
 }
 
+/** A client of people and labs, not of the load. */
+export function isPerson(id: EndpointId): boolean {
+  return id.startsWith('c')
+}
+
 /** A process beside the nodes, such as a load balancer or a monitor: `b0`, `v0`. Its letter is any that nodes, clients and the probe do not have. */
 export function isHelper(id: EndpointId): boolean {
   return /^[abd-kmoq-z]\d+$/.test(id)

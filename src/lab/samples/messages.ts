@@ -1,5 +1,5 @@
 /** What endpoints said to each other lately, for the views: asked of the shim's trace a few times a second, never on a packet's way. */
-import { PROBE } from '../../machine/ids.ts'
+import { isPerson, PROBE } from '../../machine/ids.ts'
 import type { Shim, TraceRecord } from '../../net/types.ts'
 import { describeDatagram, stampOfDatagram } from '../../node/describe-datagram.ts'
 import type { MessageRecord } from '../../stream/events.ts'
@@ -83,7 +83,7 @@ export function sampleMessages(trace: readonly TraceRecord[], lost = 0): Message
     }
   }
   choose(MOST_DROPPED, ({ fate }) => fate !== 'passed')
-  choose(MOST_OF_CLIENTS, ({ from, to }) => from.startsWith('c') || to.startsWith('c'))
+  choose(MOST_OF_CLIENTS, ({ from, to }) => isPerson(from) || isPerson(to))
   choose(MOST_RECORDS, ({ fate }, type) => fate === 'passed' && (counts.get(messageKind(type)) ?? 0) <= RARE)
   const alike = new Map<string, number>()
   choose(MOST_COMMON, ({ fate }, type) => {

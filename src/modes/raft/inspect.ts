@@ -2,7 +2,8 @@
 import { unreachable } from '../../machine/assert.ts'
 import type { EndpointId, Facts, InspectQuery } from '../../machine/contract.ts'
 import { chain, EMPTY_DIGEST, showDigest } from '../led/digest.ts'
-import { type OperationValue, utf8Length } from '../limits.ts'
+import { utf8Length } from '../limits.ts'
+import { cutTo, valueIn } from './command-words.ts'
 import type { Command } from './entry.ts'
 import type { RaftLog } from './log.ts'
 import { hears } from './members.ts'
@@ -130,7 +131,6 @@ export interface StoreDigest {
 
 const MOST_LINES = 200
 const MOST_LOG_BYTES = 48_000
-const LONGEST_VALUE = 120
 
 export function inspect(raft: RaftState, query: InspectQuery): RaftStatus | LogAnswer | PeekAnswer | StoreDigest | Facts | null {
   switch (query.what) {
@@ -276,30 +276,10 @@ function describeEntry(raft: RaftState, index: number): LogLine {
   }
 }
 
-function valueIn(command: Command): string | null {
-  if (command.kind === 'members') return cutTo(command.membership.words, LONGEST_VALUE)
-  return command.kind === 'write' ? withFence(valueForPeople(command.value), command.fence) : null
-}
-
-/** `late (fence printer:1)` */
-function withFence(value: string | null, fence: string | undefined): string | null {
-  return fence === undefined ? value : `${value ?? ''} (fence ${fence})`.trimStart()
-}
-
 function clientOf(command: Command): EndpointId | null {
   return command.kind === 'noop' || command.kind === 'members' ? null : command.client
 }
 
-function valueForPeople(value: OperationValue): string | null {
-  if (value === null || typeof value === 'string') return cutTo(value, LONGEST_VALUE)
-  const [old, next] = value
-  return `${cutTo(old, LONGEST_VALUE) ?? 'none'} → ${cutTo(next, LONGEST_VALUE) ?? 'none'}`
-}
-
 function fitting(value: string | null): string | null {
   return value === null || utf8Length(value) <= 60_000 ? value : cutTo(value, 15_000)
-}
-
-function cutTo(text: string | null, length: number): string | null {
-  return text === null || text.length <= length ? text : `${text.slice(0, length - 1)}…`
 }

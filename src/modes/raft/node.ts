@@ -110,6 +110,7 @@ export class RaftNode implements Machine {
     assert(raft.position === 0, 'start comes first and once')
     raft.life = incarnation
     const hasLost = recover(raft, log, bulk)
+    raft.recoveredLast = raft.log.last
     waitForOldPromises(raft)
     raft.bulkDurable = raft.bulkPosition
     this.stored(raft.position)
@@ -154,7 +155,7 @@ export class RaftNode implements Machine {
     const { leadership, options } = raft
     if (leadership === null) return
     if (raft.nowUs >= stepsDownAtUs(raft)) {
-      becomeFollower(raft, raft.term, null, 'no majority answers')
+      becomeFollower(raft, raft.term, null, 'it cannot reach a majority')
       return
     }
     if (raft.nowUs < leadership.nextHeartbeatUs) {

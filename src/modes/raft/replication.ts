@@ -10,6 +10,7 @@ import { reachedBy } from './quorum.ts'
 import { commitDueUs, releaseEntries } from './sending.ts'
 import { endSending, handleSnapshotReply, sendSnapshot } from './snapshot-sending.ts'
 import type { RaftState } from './state.ts'
+import { tellDeleted, tellLate } from './write-fates.ts'
 
 type Of<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }>
 
@@ -138,6 +139,7 @@ export function advanceCommit(raft: RaftState): void {
   if (index <= log.commit) return
   if (log.termAt(index) !== raft.term && raft.bug !== 'commit-old-term') return
   for (let i = log.commit + 1; i <= index; i++) leadership.uncommittedBytes -= ownBytes(raft, i)
+  tellLate(raft, index)
   log.commitTo(index)
   leadership.committedUs = raft.nowUs
 }
@@ -203,8 +205,9 @@ function behindDropped({ log }: RaftState, append: Of<'append'>): Of<'append'> |
 }
 
 function cut(raft: RaftState, index: number, by: number): void {
-  const count = raft.log.truncateFrom(index)
-  raft.emit('entries-overwritten', { from: index, count, byTerm: by })
+  // The log itself refuses to give up what is committed.
+  if (index > raft.log.commit) tellDeleted(raft, index, by)
+  raft.log.truncateFrom(index)
 }
 
 /** Null if the bytes are not consecutive entries with terms that never fall and never exceed the leader's. */

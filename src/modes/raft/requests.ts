@@ -52,7 +52,7 @@ export function handleWrite(raft: RaftState, client: EndpointId, ask: Of<'write'
     return
   }
   raft.attempts.take(session, ask.attempt)
-  raft.leadership?.underWay.set(session, { serial, index })
+  raft.leadership?.underWay.set(session, { serial, index, sinceUs: raft.nowUs })
 }
 
 function whyNot(raft: RaftState, ask: Of<'write'>): RefusalCode | null {

@@ -75,7 +75,7 @@ export interface Leadership {
   /** Who waits for the entry at this index. */
   readonly waiters: Map<number, Waiter>
   /** The request of each session that is on its way through the log: a copy of it needs no second entry. */
-  readonly underWay: Map<number, { readonly serial: number; readonly index: number }>
+  readonly underWay: Map<number, { readonly serial: number; readonly index: number; readonly sinceUs: number }>
   readonly reads: LeaderReads
   readonly readRounds: ReadRounds
   readonly lease: Lease
@@ -141,6 +141,8 @@ export class RaftState {
   bulkDurable = 0
   lastCommitEventUs = Number.NEGATIVE_INFINITY
   reportedCommit = 0
+  /** Where the log ended when this life began. */
+  recoveredLast = 0
   private hardChanged = false
   private output: Output = emptyOutput()
   private gated: Send[] = []

@@ -102,7 +102,7 @@ export const subjects: readonly SubjectSpec[] = [
   aboutNode('last', 'the index of the last entry', (status) => status.last),
   aboutNode('commit', 'the commit index', (status) => status.commit),
   aboutNode('applied', 'the last entry applied', (status) => status.applied),
-  aboutNode('uncommitted', 'entries behind the commit index', (status) => status.uncommitted),
+  aboutNode('uncommitted', 'entries after the commit index', (status) => status.uncommitted),
   aboutNode('snapshot', 'the last entry that its newest snapshot covers; 0 without one', (status) => status.snapshot),
   aboutNode('vote', 'whom it voted for in its term', (status) => status.vote),
 ]
@@ -143,8 +143,11 @@ const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string 
   'election-started': (node, { term }) => `${node} asked for votes in term ${term}`,
   'became-leader': (node, { term }) => `${node} became leader, term ${term}`,
   'stepped-down': (node, { term, why }) => `${node} stepped down, term ${term}: ${why}`,
-  'entries-overwritten': (node, { from, count, byTerm }) =>
-    `${node} deleted ${plural(count)} from ${from} on, never committed: the leader of term ${byTerm} has others there`,
+  'entries-overwritten': (node, { from, count, byTerm, leader, write, writes }) =>
+    write === undefined
+      ? `${node} deleted ${plural(count)} from ${from} on, never committed: the leader of term ${byTerm} has others there`
+      : `${node} deleted ${quoted(write, writes)}: not committed, and leader ${leader} has other entries there`,
+  'committed-late': (node, { write, writes }) => `${node} committed ${quoted(write, writes)} as the leader: on a majority of disks`,
   'session-expired': (node, { session, client }) => `${node} let session ${session} of ${client} expire`,
   'lost-disk': (node) => `${node} lost its disk: it neither votes nor counts until the others have taken it in anew`,
   'follower-lost-log': (node, { follower, had }) => `${node} sees that ${follower} lost its log: it had ${plural(had)}`,
@@ -159,6 +162,10 @@ const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string 
   'transfer-given-up': (node, { to }) => `${node} leads on: ${to} did not take over in time`,
   'members-changed': (_node, { words }) => `members: ${words}`,
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
+}
+
+function quoted(write: unknown, writes: unknown): string {
+  return writes === 1 ? `"${write}"` : `"${write}" and ${Number(writes) - 1} more`
 }
 
 function plural(count: unknown): string {

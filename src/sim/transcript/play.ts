@@ -3,6 +3,7 @@ import { AssertionFailed } from '../../machine/assert.ts'
 import { findMode } from '../../modes/registry.ts'
 import { Violation } from '../monitor.ts'
 import { withPureGlobals } from '../purity.ts'
+import { tellsTheSame } from './earlier-words.ts'
 import { readTranscript, type Stanza, writeTranscript } from './file.ts'
 import { Stage, TranscriptProblem } from './stage.ts'
 
@@ -11,16 +12,6 @@ export interface Played {
   readonly text: string
   /** The first stanza that tells something else: its line, and the two versions. Null: all is as it says. */
   readonly difference: { readonly line: number; readonly expected: readonly string[]; readonly actual: readonly string[] } | null
-}
-
-/** What transcripts of earlier versions call the same. */
-function inPresentWords(row: string): string {
-  return row
-    .replace(/ campaigns in term (\d+)$/, ' asked for votes in term $1')
-    .replace(
-      / dropped (.* from \d+ on), overwritten by term (\d+)$/,
-      ' deleted $1, never committed: the leader of term $2 has others there',
-    )
 }
 
 /** Throws TranscriptProblem, with the line, for what is no transcript. A broken rule is a row, for a lesson may show one. */
@@ -43,7 +34,7 @@ export function playTranscript(text: string): Played {
       }
       rows.push(...(stage?.take() ?? []))
     }
-    if (difference === null && stanza.commands.length > 0 && rows.join('\n') !== stanza.expected.map(inPresentWords).join('\n'))
+    if (difference === null && stanza.commands.length > 0 && !tellsTheSame(stanza.expected, rows))
       difference = { line: stanza.commands[0]?.line ?? 0, expected: stanza.expected, actual: rows }
     return { ...stanza, expected: rows }
   })

@@ -43,7 +43,7 @@ describe('disturbances of a cluster', () => {
     for (const id of world.ids) if (id !== lead) world.cut(id, lead)
     expect(world.runUntil(() => world.leaders().some((id) => id !== lead), 4_000)).toBe(true)
     expect(world.call('c1', 'put', 'k', 'v', { timeoutMs: 5_000 })).toMatchObject({ outcome: 'ok' })
-    expect(world.events).toContainEqual(expect.objectContaining({ type: 'stepped-down', node: lead, why: 'no majority answers' }))
+    expect(world.events).toContainEqual(expect.objectContaining({ type: 'stepped-down', node: lead, why: 'it cannot reach a majority' }))
   })
 
   test('E13b: a leader that can hear but not send is replaced, and learns it', () => {

@@ -37,7 +37,7 @@ describe('the follower (§5.3)', () => {
     const node = new Solo({ records: disk(2, [1, 2, 2, 2]) })
     const output = node.hear('n2', { type: 'append', term: 3, prevIndex: 1, prevTerm: 1, commit: 0, entries: [entry(2, 3)] })
     expect(node.terms()).toEqual([1, 3])
-    expect(output.events).toContainEqual({ type: 'entries-overwritten', from: 2, count: 3, byTerm: 3 })
+    expect(output.events).toContainEqual({ type: 'entries-overwritten', from: 2, count: 3, byTerm: 3, leader: 'n2' })
     expect(new Solo({ records: node.records }).terms()).toEqual([1, 3])
   })
 
