@@ -109,7 +109,8 @@ function addRunning(program: Command, { context, done }: ProgramParts): void {
   program
     .command('learn')
     .description('the lessons, how far you are, and which comes next')
-    .action(async () => done((await import('./commands/learn.ts')).learnCommand(context)))
+    .argument('[topic...]', 'a week, a theme, or a word of the course: 5, elections, split brain')
+    .action(async (words: string[]) => done((await import('./commands/learn.ts')).learnCommand(context, words)))
   program
     .command('labs')
     .description('the labs that come with this package')
@@ -123,7 +124,7 @@ function addRunning(program: Command, { context, done }: ProgramParts): void {
     .command('report')
     .description('the page of a run again, to send or to print')
     .argument('[run]', 'a run folder, its name, or how its name begins', 'latest')
-    .option('--out <file>', 'where to; report.html in the run folder unless said')
+    .option('--out <file>', 'where to; report.html in the run folder by default')
     .action(async (run: string, { out }: { readonly out?: string }) =>
       done(await (await import('./commands/report.ts')).reportCommand(context, run, out ?? null)),
     )
@@ -187,13 +188,13 @@ function addProving(program: Command, { context, done }: ProgramParts): void {
     .option('--mode <name>', 'the protocol', 'raft')
     .option('--seeds <A..B>', 'first and last seed, or one', seedRange)
     .option('--bug <name>', 'a known-bad variant', 'none')
-    .option('--jobs <count>', 'worker threads; all cores unless said', jobCount)
+    .option('--jobs <count>', 'worker threads; all cores by default', jobCount)
     .option('--shard <part/of>', 'only this part of the seeds, such as 2/5, for one of several machines', shard)
     .option('--json <file>', 'what the seeds came to, for splitbrain join')
     .option('--trace', 'every row of a single seed')
     .option('--minimise', 'leave out of a failing seed what it does not need, and print the rest')
     .option('--transcript <file>', 'play a text file of commands, and say where it tells something else than what happens')
-    .option('--mutants', `run every known-bad variant until a rule catches it (seeds ${MUTANT_SEEDS} unless said)`)
+    .option('--mutants', `run every known-bad variant until a rule catches it (seeds ${MUTANT_SEEDS} by default)`)
   sim.action(async ({ mode, bug, jobs, transcript, ...flags }: SimFlags) => {
     const print = (text: string): void => line(context.stdout, text)
     if (transcript !== undefined) {

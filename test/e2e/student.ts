@@ -48,7 +48,7 @@ export async function playThrough(session: Session, parts: readonly LabPart[], r
         await pause(COMMAND_MS)
       }
       await press(session, '\r')
-    } else if (/^ ?(?:Enter (?:reads on|runs|judges|puts back)|type it, or Enter)/.test(keys)) await press(session, '\r')
+    } else if (/^ ?(?:Enter (?:reads on|runs|checks the run|undoes it)|type it, or Enter)/.test(keys)) await press(session, '\r')
     await pause(LOOK_MS)
   }
 }

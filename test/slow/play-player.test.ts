@@ -76,7 +76,7 @@ test('what the student does while a block runs is told apart from what the block
       kind: 'changed',
       at: 4,
       changes: {
-        words: ['made link n1 | n3 delay=10ms', 'bent the clock of n1'],
+        words: ['made link n1 | n3 delay=10ms', 'changed the clock of n1'],
         commands: ['link clear', 'link n1 | n2 delay=5ms', 'clock n1 ok'],
       },
     })
@@ -126,7 +126,7 @@ test('a failed block is explained, tried again on a fresh cluster behind the sam
       why: expect.stringMatching(/^get city: expected Turku, got Oslo(?:; the machine stalled .*)?$/),
     })
     expect(result?.events.length).toBeGreaterThan(0)
-    expect(player.state.meddled).toEqual(['bent the clock of n1'])
+    expect(player.state.meddled).toEqual(['changed the clock of n1'])
     expect(player.state.blocks.get(6)?.steps.map(({ status }) => status)).toEqual(['passed', 'failed', 'waiting'])
     expect((await say({ type: 'explain' })).phase).toMatchObject({ explained: true })
     const before = lab.run.folder.path
@@ -346,20 +346,50 @@ test('a task is done when its command is typed in whatever words, or left to the
   const { lab, player } = await play(labText(block('One', [...tasks, '> expect failed = 0 within 10s']), 'nodes: 3'))
   try {
     const chosen = ['n3', 'n2'].find((id) => id !== lab.run.summary().leader) ?? ''
+    // A wrong attempt is kept from the lab once.
+    expect(player.typed('kill leader')).toBe(true)
+    expect(player.state.phase.kind).toBe('ready')
+    expect(player.state.notice?.lines.join()).toContain('`kill leader` did not run')
     expect(player.typed('kill leader')).toBe(false)
     expect(player.typed(`kill ${chosen}`)).toBe(true)
     await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
     expect(lab.run.last).toEqual([chosen])
     expect(player.typed('status')).toBe(false)
-    expect(player.state.phase).toMatchObject({ shown: false, other: false })
-    expect(player.typed('restart all')).toBe(false)
-    expect(player.state.phase).toMatchObject({ shown: false, other: true })
+    expect(player.state).toMatchObject({ phase: { shown: false }, notice: null })
+    expect(player.typed('restart all')).toBe(true)
+    expect(player.state).toMatchObject({ phase: { shown: false }, notice: { tone: 'warn' } })
     player.goOn()
-    expect(player.state.phase).toMatchObject({ shown: true, other: false })
+    expect(player.state).toMatchObject({ phase: { shown: true }, notice: null })
     player.goOn()
     await player.settled()
     expect(player.state.phase).toEqual({ kind: 'ready', at: 3 })
     expect(player.state.meddled).toEqual([])
+  } finally {
+    await lab.close()
+  }
+})
+
+test('a leader that the lesson has named and the student has killed comes back only with a fresh cluster', async () => {
+  const { lab, enter } = await play(
+    labText(block('One', ['> let old = leader']) + block('Two', ['> expect leader = $old']), 'nodes: 3', 'election: 2s-3s'),
+  )
+  try {
+    await enter()
+    await must(lab, 'kill leader')
+    expect((await enter()).phase).toMatchObject({ kind: 'changed', changes: { commands: null } })
+    expect([...(await enter()).blocks.values()].map(({ status }) => status)).toEqual(['passed', 'passed'])
+  } finally {
+    await lab.close()
+  }
+})
+
+test('a step that fails names what the student did at its task', async () => {
+  const { lab, player, enter } = await play(labText(block('One', ['> # you: Kill n1.', '> kill n1', '> expect failed = 1']), 'nodes: 3'))
+  try {
+    player.goOn()
+    await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
+    await must(lab, 'kill n2')
+    expect(await enter()).toMatchObject({ phase: { kind: 'failed' }, meddled: ['killed n2'] })
   } finally {
     await lab.close()
   }

@@ -37,8 +37,8 @@ function watchedBy({ command, words }: Dashboard): readonly string[] {
 
 /** Reads the lessons only when somebody asks. */
 export async function executeLearn(theme: string | null): Promise<Done> {
-  const { learnAtPrompt } = await import('../play/learn.ts')
-  const learnt = learnAtPrompt(process.env, theme)
+  const { learnAbout } = await import('../play/learn.ts')
+  const learnt = learnAbout(process.env, theme)
   return 'why' in learnt ? refused(learnt.why) : value(learnt.lines.join('\n'))
 }
 

@@ -119,7 +119,7 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   {
     word: 'fencing-token',
     means: 'a number that comes with a lock and only grows. The store refuses a write with an old number',
-    example: 'who slept too long with the lock cannot overwrite the next holder',
+    example: 'a client that slept too long with the lock cannot overwrite the next holder',
     lesson: 'coordination/lock-and-fencing',
   },
   {
@@ -139,6 +139,42 @@ export const COURSE_WORDS: readonly CourseWord[] = [
     means: 'each server tells a random other one what it knows, until all know it',
     example: 'who belongs to the ring',
     lesson: 'dynamo/map-on-every-node',
+  },
+  {
+    word: 'replication',
+    means: 'keeping the same data on several servers, so that one of them may fail',
+    example: 'the leader sends each write to its followers',
+    lesson: 'log/life-of-an-entry',
+  },
+  {
+    word: 'happened-before',
+    means: 'one event can have caused another one: a chain of messages leads from the first to the second',
+    example: 'a message is sent before it is received',
+    lesson: 'clocks/later-is-not-after',
+  },
+  {
+    word: 'lamport-clock',
+    means: 'a counter on each server that grows with each event, and jumps above the number on each message that comes',
+    example: 'a server at 3 gets a message with 7, and is at 8',
+    lesson: 'clocks/a-smaller-number',
+  },
+  {
+    word: 'consistent-hashing',
+    means: 'keys and servers have places on a ring, and a key belongs to the next servers on it',
+    example: 'a sixth server joins, and only a sixth of the copies move',
+    lesson: 'dynamo/first-ring',
+  },
+  {
+    word: 'load-balancing',
+    means: 'one process gets all requests, and gives each to one of several servers',
+    example: 'four servers take jobs in turn',
+    lesson: 'jobs/in-turn',
+  },
+  {
+    word: 'mapreduce',
+    means: 'servers each work on a part of the input (map), and then combine the results for each key (reduce)',
+    example: 'four servers count the letters of one text',
+    lesson: 'mapreduce/count',
   },
   {
     word: 'byzantine',

@@ -1,4 +1,5 @@
 /** A lab file: Markdown that reads as a lesson. Everything wrong in it is reported at once, each with its line. */
+
 import { nodeIds } from '../../machine/ids.ts'
 import { frontLines, misplacedFront, splitLines } from '../../markdown/lines.ts'
 import type { ParsedCommand } from './ast.ts'
@@ -10,6 +11,7 @@ import { blocksInside, type Fence, type Piece, readMarkdown, readSteps } from '.
 import { nearest } from './nearest.ts'
 import { parseLine } from './parse.ts'
 import { readPrediction } from './predict.ts'
+import { type ViewName, viewIn } from './view-names.ts'
 
 export interface LabContext {
   /** All modes there are. */
@@ -145,20 +147,25 @@ interface Comment {
   readonly line: number
   readonly words: string
   readonly yours: boolean
+  readonly view?: ViewName
 }
 
-/** `# you: Kill the leader.` is a task. Several lines are one text. */
+/** `# you: Kill the leader.` is a task, and `# view: log` asks for a view. Several other lines are one text. */
 function comment(source: string, line: number, before: Comment | null): Comment | null {
   const words = source.replace(/^[\s#]+/, '').trim()
   if (words === '') return before
+  const known = before ?? { line, words: '', yours: false }
+  const view = viewIn(words)
+  if (view !== null) return { ...known, view }
   const task = /^you:\s*/i.exec(words)
-  if (task !== null) return { line, words: words.slice(task[0].length), yours: true }
-  return before === null ? { line, words, yours: false } : { ...before, words: `${before.words} ${words}` }
+  if (task !== null) return { ...known, line, words: words.slice(task[0].length), yours: true }
+  return { ...known, words: `${known.words} ${words}`.trimStart() }
 }
 
-function spoken(said: Comment | null): Pick<LabStep, 'says' | 'yours'> {
+function spoken(said: Comment | null): Pick<LabStep, 'says' | 'yours' | 'view'> {
   if (said === null) return {}
-  return said.yours ? { says: said.words, yours: true } : { says: said.words }
+  const { words, yours, view } = said
+  return { ...((words !== '' || yours) && { says: words }), ...(yours && { yours }), ...(view !== undefined && { view }) }
 }
 
 const MOST_POINTS = 1000

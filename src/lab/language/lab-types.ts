@@ -1,4 +1,5 @@
 import type { ParsedCommand, SettingChange } from './ast.ts'
+import type { ViewName } from './view-names.ts'
 
 /** A lab file, read. `runs` has one entry for each of its modes: the same text against each mode's words. */
 export interface Lab {
@@ -65,6 +66,8 @@ export interface LabStep {
   readonly says?: string
   /** `play` leaves it to the student, and `says` is the task. */
   readonly yours?: true
+  /** What `play` shows from this step on. */
+  readonly view?: ViewName
 }
 
 export interface LabProblem {

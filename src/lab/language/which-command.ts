@@ -7,9 +7,18 @@ export const JUDGING: readonly string[] = ['expect', 'check']
 /** They change nothing: once nobody waits for them, nothing of them is left to happen. */
 const LOOKING: readonly string[] = [...JUDGING, 'get', 'holder', 'queue', 'select', 'table', 'wait', 'await']
 
+export function changesNothing(line: string): boolean {
+  return LOOKING.includes(commandWord(line))
+}
+
+/** It checks something, or gives it a name: a lesson shows such lines only when they fail, or when the student asks for them. */
+export function isBookkeeping(line: string): boolean {
+  return /^(?:expect|always|let|mark)\b/.test(line)
+}
+
 /** Where nobody waits for a command any more: whether what it does may come all the same, to stand behind the reason. */
 export function leftToHappen(line: string): string {
-  return LOOKING.includes(commandWord(line)) ? '' : '; it may still happen'
+  return changesNothing(line) ? '' : '; it may still happen'
 }
 
 /** `at 3s put x 1` is a `put` that begins later. */

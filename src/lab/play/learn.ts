@@ -1,7 +1,7 @@
 /** `learn`: the lessons, and how far one is. */
 import { courseWord } from '../language/course-words.ts'
 import { stateFolder } from '../run/state-folder.ts'
-import { type LessonInfo, lessonLines, lessonList, nextLesson, someLines, themesOf } from './lessons.ts'
+import { type LessonInfo, lessonLines, lessonList, nextLesson, playLine, someLines, themesOf } from './lessons.ts'
 import { progressFolder, readProgress } from './progress.ts'
 
 type Env = Readonly<Record<string, string | undefined>>
@@ -11,13 +11,18 @@ export function learnLines(env: Env): readonly string[] {
   return lessonLines(lessonsOf(env))
 }
 
-/** One week or theme of them, for a prompt; `why` where there is none of that name. */
-export function learnAtPrompt(env: Env, theme: string | null): { readonly lines: readonly string[] } | { readonly why: string } {
+/** One week or theme of them, or the lesson for a word of the course; `why` where there is none of that name. */
+export function learnAbout(
+  env: Env,
+  theme: string | null,
+  at: 'prompt' | 'shell' = 'prompt',
+): { readonly lines: readonly string[] } | { readonly why: string } {
   const lessons = lessonsOf(env)
-  const lines = someLines(lessons, themeMeant(lessons, theme))
+  const lines = someLines(lessons, themeMeant(lessons, theme), undefined, at)
   if (lines !== null) return { lines }
   const word = theme === null ? undefined : courseWord(theme)
-  if (word !== undefined) return { lines: [`${word.word}: ${word.means}`, `a lesson that shows it: play ${word.lesson}`] }
+  if (word !== undefined)
+    return { lines: [`${word.word}: ${word.means}`, `a lesson that shows it: ${playLine({ name: word.lesson }, at)}`] }
   return {
     why: `there is no week or theme ${theme ?? ''}; there are the weeks 1 to 13, and ${themesOf(lessons).filter(Boolean).join(' ')}`,
   }

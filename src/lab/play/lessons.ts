@@ -71,7 +71,7 @@ export function nextLesson(lessons: readonly LessonInfo[], after: string | null)
 }
 
 /** What begins it: at the prompt of a lab, or in a shell. */
-export function playLine({ name }: NextLesson, at: 'prompt' | 'shell'): string {
+export function playLine({ name }: Pick<NextLesson, 'name'>, at: 'prompt' | 'shell'): string {
   return at === 'prompt' ? `play ${name}` : toType(`splitbrain play ${name}`)
 }
 
@@ -127,7 +127,12 @@ export function lessonLines(lessons: readonly LessonInfo[], course = weeks()): r
  * For a prompt, where all of them would not fit: the week of the next lesson, or what is named, a week by its number or a theme. Null: there is
  * none of that name.
  */
-export function someLines(lessons: readonly LessonInfo[], named: string | null, course = weeks()): readonly string[] | null {
+export function someLines(
+  lessons: readonly LessonInfo[],
+  named: string | null,
+  course = weeks(),
+  at: 'prompt' | 'shell' = 'prompt',
+): readonly string[] | null {
   const next = nextLesson(lessons, null)
   const of = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
   const rows =
@@ -141,7 +146,7 @@ export function someLines(lessons: readonly LessonInfo[], named: string | null, 
     ...rows,
     '',
     `learn 2 shows week 2; learn THEME a theme: ${themesOf(lessons).filter(Boolean).join(' ')}`,
-    ...whereOneIs(lessons, 'prompt'),
+    ...whereOneIs(lessons, at),
   ]
 }
 

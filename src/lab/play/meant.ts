@@ -71,10 +71,15 @@ function compared(wanted: Groups, typed: Groups, context: SetContext): 'written'
 /** Both leave the same choice to the lab, beside the same nodes. */
 function sameWords(wanted: Groups, typed: Groups, context: SetContext): boolean {
   const words = ({ items }: SetExpr): string => {
-    const open = items.flatMap((item) => (isOpen(item) || item.kind === 'rest' ? [JSON.stringify(item)] : []))
-    return JSON.stringify([sure(items, context), open.map((word) => word.replace('"follow"}', '"followAll","count":1}')).sort()])
+    const count = (kind: SetItem['kind']): number => items.reduce((sum, item) => sum + (item.kind === kind ? howMany(item) : 0), 0)
+    return [sure(items, context), count('follow') + count('followAll'), count('random'), count('rest')].join(' ')
   }
   return wanted.every((set, i) => typed[i] !== undefined && words(set) === words(typed[i]))
+}
+
+/** `follower follower` is `followers(2)`. */
+function howMany(item: SetItem): number {
+  return 'count' in item ? (item.count ?? Number.POSITIVE_INFINITY) : 1
 }
 
 /** The nodes that are named, without what is chosen or left over. */

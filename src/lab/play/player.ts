@@ -58,6 +58,8 @@ export class Player {
   #turn: Turn | null = null
   /** The same, typed before its block began. */
   #early: Turn | null = null
+  /** The line before, if it was a wrong attempt and did not run. */
+  #held: string | null = null
   /** Effects follow one another. */
   #work: Promise<void> = Promise.resolve()
 
@@ -91,22 +93,29 @@ export class Player {
     this.#take({ type: 'go-on', changes: this.#changes() })
   }
 
-  /** A line of the student's, before the lab has it. True: it was the command that the lesson waits for, and the lesson does it. */
+  /**
+   * A line of the student's, before the lab has it. True: the lab shall not have it. Then it is the command that the lesson waits for and does
+   * itself, or a wrong attempt at it. Such an attempt runs only when it is typed twice, since the rest of the lesson may fail by it.
+   */
   typed(text: string): boolean {
+    const early = this.#firstTurn()
+    const took = (early ?? this.#turn)?.take(text) ?? 'no'
+    const held = took === 'attempt' && text !== this.#held
+    this.#held = held ? text : null
+    if (took === 'attempt' || took === 'other') this.#take({ type: 'turn-missed', ...(held && { held: text }) })
+    if (took === 'yes' && early !== null) {
+      this.#early = early
+      this.goOn()
+    }
+    return held || took === 'yes'
+  }
+
+  /** A block that begins with a task need not be begun by an Enter. */
+  #firstTurn(): Turn | null {
     const { phase, lesson } = this.#state
     const part = phase.kind === 'ready' ? lesson.parts[phase.at] : undefined
     const first = part?.kind === 'lab' ? part.steps[0] : undefined
-    // A block that begins with a task need not be begun by an Enter.
-    if (first?.yours === true && this.#stage !== null) {
-      const turn = new Turn(this.#stage.lab, first)
-      if (turn.take(text) !== 'yes') return false
-      this.#early = turn
-      this.goOn()
-      return true
-    }
-    const took = this.#turn?.take(text) ?? 'no'
-    if (took === 'other') this.#take({ type: 'turn-missed' })
-    return took === 'yes'
+    return first?.yours === true && this.#stage !== null ? new Turn(this.#stage.lab, first) : null
   }
 
   /** Every other key that means something. */
@@ -256,7 +265,7 @@ export class Player {
 
   #ended({ lab }: Stage, at: number, draft: BlockDraft, witness: Witness): void {
     if (lab.stopped.aborted) return
-    this.#take({ type: 'block-ended', at, result: draft.result(witness.stalls) })
+    this.#take({ type: 'block-ended', at, result: draft.result(witness.stalls), changes: this.#changes() })
   }
 
   #hear(lab: Lab, event: LabEvent): void {
@@ -311,6 +320,8 @@ export class Player {
 
   /** What the old cluster's commands still answer is of no block any more. */
   async #startOver({ lab, leave }: Stage): Promise<Stage> {
+    // It may name a server that has another role in the fresh cluster.
+    this.#early = null
     await leave()
     await lab.reset(() => this.#options.run, 'forgotten')
     return this.#set(lab)

@@ -7,11 +7,15 @@ function questionsOf({ lesson }: Pick<PlayState, 'lesson'>): readonly { readonly
   return [...lesson.parts.entries()].flatMap(([at, part]) => (part.kind === 'predict' ? [{ at, part }] : []))
 }
 
-/** The places of the choices as they are shown, so that nobody learns numbers by heart. Each asking has an order of its own. */
+/** The places of the choices as they are shown, so that nobody learns numbers by heart. When a question comes back, each choice has another place. */
 export function orderOf({ lesson, shuffle }: Pick<PlayState, 'lesson' | 'shuffle'>, at: number, again: boolean): readonly number[] {
   const part = lesson.parts[at]
   const places = part?.kind === 'predict' ? [...part.choices.keys()] : []
-  return shuffle === null ? places : seeded(`${shuffle}/${at}/${again}`).shuffle(places)
+  if (shuffle === null) return places
+  const random = seeded(`${shuffle}/${at}`)
+  const first = random.shuffle(places)
+  const by = again ? random.between(1, first.length - 1) : 0
+  return [...first.slice(by), ...first.slice(0, by)]
 }
 
 export function isRight({ choices }: Prediction, choice: number | undefined): boolean {

@@ -52,15 +52,15 @@ export function reducePlay(state: PlayState, input: PlayInput): Move {
     case 'choose':
       return choose(state, input.choice)
     case 'turn-begun':
-      return within(state, { kind: 'turn', at: input.at, line: input.line, shown: isFirst(state, input), other: false })
+      return within(state, { kind: 'turn', at: input.at, line: input.line, shown: isFirst(state, input) })
     case 'turn-missed':
-      return phase.kind === 'turn' ? within(state, { ...phase, other: true }) : still(state)
+      return phase.kind === 'turn' || phase.kind === 'ready' ? still(noted(state, [missedWords(input.held)], 'warn')) : still(state)
     case 'step-begun':
       return still(begun(state, input))
     case 'step-ended':
       return still(withStep(state, input.at, input.line, { status: input.passed ? 'passed' : 'failed', answer: input.answer }))
     case 'block-ended':
-      return ended(withResult(state, input.at, input.result), input.at, input.result)
+      return ended(withResult(state, input.at, input.result), input)
     case 'block-over':
       return over(state, input.at, input.result)
     case 'mended':
@@ -113,6 +113,11 @@ function counted({ type: _, ...rest }: Extract<PlayInput, { done: number }>): Om
   return rest
 }
 
+function missedWords(held: string | undefined): string {
+  if (held === undefined) return 'The task asks for another command.'
+  return `The task asks for another command, so \`${held}\` did not run. To run it anyway, type it again.`
+}
+
 function opened(state: PlayState): Move {
   if (state.phase.kind !== 'opening') return still(state)
   const { until } = state
@@ -156,7 +161,7 @@ function goOn(before: PlayState, changes: Changes | null): Move {
     case 'failed':
       return leave(state, phase.at)
     case 'turn':
-      return phase.shown ? within(state, phase, { type: 'do-turn' }) : within(state, { ...phase, shown: true, other: false })
+      return phase.shown ? within(state, phase, { type: 'do-turn' }) : within(state, { ...phase, shown: true })
     case 'opening':
     case 'mending':
     case 'running':
@@ -188,7 +193,7 @@ function endTodo(state: PlayState, { at, typed }: Extract<Phase, { kind: 'doing'
 
 /** The lab goes on with what the student did: a block that fails later may fail by that. */
 function keptChanges(state: PlayState, changes: Changes | null): PlayState {
-  return changes === null ? state : { ...state, meddled: [...state.meddled, ...changes.words] }
+  return changes === null ? state : { ...state, meddled: [...new Set([...state.meddled, ...changes.words])] }
 }
 
 function run(state: PlayState, at: number): Move {
@@ -253,7 +258,7 @@ function isFirst({ blocks }: PlayState, { at, line }: Extract<PlayInput, { type:
 
 function begun(state: PlayState, { at, line, command }: Extract<PlayInput, { type: 'step-begun' }>): PlayState {
   const { phase } = state
-  const known = phase.kind === 'turn' ? { ...state, phase: { kind: 'running', at: phase.at } as const } : state
+  const known = phase.kind === 'turn' ? { ...state, notice: null, phase: { kind: 'running', at: phase.at } as const } : state
   return withStep(known, at, line, { status: 'running', ...(command !== undefined && { command }) })
 }
 
@@ -272,9 +277,9 @@ function withResult(state: PlayState, at: number, result: CaseResult): PlayState
   return { ...state, blocks: new Map(state.blocks).set(at, block) }
 }
 
-function ended(state: PlayState, at: number, result: CaseResult): Move {
+function ended(state: PlayState, { at, result, changes = null }: Extract<PlayInput, { type: 'block-ended' }>): Move {
   if (state.phase.kind !== 'running' || state.phase.at !== at) return still(state)
-  if (result.status !== 'passed') return within(state, { kind: 'failed', at, explained: false })
+  if (result.status !== 'passed') return within(keptChanges(state, changes), { kind: 'failed', at, explained: false })
   return leave(mends(state.lesson.parts[at]) ? { ...state, meddled: [] } : state, at)
 }
 
@@ -310,8 +315,8 @@ function mended(state: PlayState, lines: readonly string[], whole: boolean): Mov
   if (phase.kind !== 'mending') return still(state)
   if (whole) {
     const move = run(state, phase.at)
-    return { ...move, state: noted(move.state, ['Put back:', ...lines]) }
+    return { ...move, state: noted(move.state, ['Undone by:', ...lines]) }
   }
-  const changes: Changes = { words: ['left something that could not be put back'], commands: null }
+  const changes: Changes = { words: ['left something that could not be undone'], commands: null }
   return within(noted(state, lines, 'warn'), { kind: 'changed', at: phase.at, changes })
 }

@@ -162,7 +162,10 @@ function clockOf(was: NodeStanding, now: NodeStanding): Part {
   const skew = was.skewMs === 0 ? [] : [`clock ${id} ${was.skewMs > 0 ? '+' : '-'}${Math.abs(was.skewMs)}ms`]
   const drift = was.drift === 0 ? [] : [`clock ${id} drift=${percent(was.drift)}`]
   const steady = now.skewMs === 0 && now.drift === 0
-  return { words: [steady ? `set the clock of ${id} right` : `bent the clock of ${id}`], commands: [`clock ${id} ok`, ...skew, ...drift] }
+  return {
+    words: [steady ? `set the clock of ${id} right` : `changed the clock of ${id}`],
+    commands: [`clock ${id} ok`, ...skew, ...drift],
+  }
 }
 
 function diskOf(was: NodeStanding, now: NodeStanding): Part {

@@ -1,6 +1,7 @@
 /** What the student did to the cluster, between two blocks or while one ran, and what it takes to have it as the lab left it. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { formatDuration } from '../../machine/units.ts'
+import { leadWordsOf } from '../../modes/lead-words.ts'
 import type { HealthState } from '../../modes/mode.ts'
 import { faultChange } from '../faults.ts'
 import type { Lab } from '../lab.ts'
@@ -34,6 +35,7 @@ const MOST_TYPED = 1000
 
 interface View {
   readonly standing: Standing
+  readonly leader: EndpointId | null
   readonly last: readonly EndpointId[]
   readonly variables: ReadonlyMap<string, Named>
 }
@@ -69,6 +71,8 @@ export class StudentWatch {
   #allowed: HealthState | null = null
   /** The lab left something to happen by itself on this cluster. */
   #timed = false
+  /** Who led when the lab last gave the leader a name. */
+  #namedLeader: EndpointId | null = null
   #todo: number | null = null
   /** What was typed in each todo, by its place. */
   readonly #typed = new Map<number, Typed[]>()
@@ -132,6 +136,8 @@ export class StudentWatch {
     const inner = commandIn(lab, text)
     if (inner === null || !meddles(inner)) return
     this.#look(lab)
+    if (scripted === true && inner.name === 'let' && text.endsWith(` ${leadWordsOf(lab.run.mode).lead}`))
+      this.#namedLeader = this.#seen?.leader ?? null
     this.#timed ||= scripted === true && TIMED.test(text)
     this.#open = [...this.#open, { text, sinceNs: time, scripted: scripted === true }]
     if (scripted !== true) this.#meddled = true
@@ -141,7 +147,13 @@ export class StudentWatch {
   changes(lab: Lab): Changes | null {
     this.#look(lab)
     if (this.#wanted === null || this.#seen === null) return null
-    return changesBetween(this.#wanted.standing, this.#seen.standing)
+    const changes = changesBetween(this.#wanted.standing, this.#seen.standing)
+    return changes !== null && this.#lostNamedLeader(this.#wanted, this.#seen) ? { ...changes, commands: null } : changes
+  }
+
+  /** No restart makes it lead again, and then the lesson's name for the leader would be a follower's. */
+  #lostNamedLeader({ leader }: View, seen: View): boolean {
+    return leader !== null && leader === this.#namedLeader && seen.leader !== leader
   }
 
   /** `last` and the lab's own names mean again what the lab made them mean. */
@@ -179,7 +191,12 @@ export class StudentWatch {
    * something done later.
    */
   #look({ run, session }: Lab): void {
-    const now: View = { standing: standingOf(run, this.#starts), last: run.last, variables: new Map(session.variables) }
+    const now: View = {
+      standing: standingOf(run, this.#starts),
+      leader: run.summary().leader,
+      last: run.last,
+      variables: new Map(session.variables),
+    }
     const [before, wanted, newest] = [this.#seen, this.#wanted, this.#open.at(-1)]
     this.#seen = now
     if (!this.#meddled || before === null || wanted === null) this.#wanted = now
@@ -190,6 +207,7 @@ export class StudentWatch {
     if (before?.standing.cluster === now.standing.cluster) return
     this.#open = []
     this.#timed = false
+    this.#namedLeader = null
   }
 }
 
@@ -197,6 +215,7 @@ function viewFollowed(own: View, was: View, now: View): View {
   const named = [...now.variables].filter(([name, value]) => was.variables.get(name) !== value)
   return {
     standing: followed(own.standing, was.standing, now.standing),
+    leader: own.leader,
     last: now.last === was.last ? own.last : now.last,
     variables: new Map([...own.variables, ...named]),
   }

@@ -1,10 +1,24 @@
 /** One command that a lesson leaves to the student: waits until it is typed, or until the student leaves it to the lesson after all. */
 import { faultChange } from '../faults.ts'
 import type { Lab } from '../lab.ts'
+import type { ParsedCommand } from '../language/ast.ts'
 import type { LabStep } from '../language/lab-types.ts'
 import { parseLine } from '../language/parse.ts'
+import { changesNothing, wordOf } from '../language/which-command.ts'
 import { setContext } from '../scope.ts'
 import { meant } from './meant.ts'
+
+/**
+ * `attempt`: it seems meant for the task, and would change the cluster in another way than the lesson needs. `other`: any other command that is
+ * like the task's, or is a fault. `no`: it has nothing to do with the task.
+ */
+export type Taken = 'yes' | 'attempt' | 'other' | 'no'
+
+function missed(wanted: ParsedCommand, typed: ParsedCommand): Taken {
+  if (wordOf(typed) === wordOf(wanted)) return changesNothing(typed.text) ? 'other' : 'attempt'
+  if (faultChange(typed) === null) return 'no'
+  return faultChange(wanted) === null ? 'other' : 'attempt'
+}
 
 export class Turn {
   /** The step to take: as the lesson has it, or in the student's words where the lesson leaves a choice. */
@@ -29,15 +43,14 @@ export class Turn {
     return () => signal.removeEventListener('abort', leave)
   }
 
-  /** `other`: a command that does something else. `no`: it only looks, or is no command here. */
-  take(text: string): 'yes' | 'other' | 'no' {
+  take(text: string): Taken {
     const { run, session, language } = this.#lab
     const { mode, modes } = language
     const parsed = parseLine(text, modes === undefined ? { mode } : { mode, modes })
     if (!parsed.ok) return 'no'
     const { command } = this.written
     const same = meant(command, parsed.command, setContext({ run, session }))
-    if (same === null) return parsed.command.name === command.name || faultChange(parsed.command) !== null ? 'other' : 'no'
+    if (same === null) return missed(command, parsed.command)
     this.#end(same === 'typed' ? { ...this.written, command: { ...parsed.command, background: command.background } } : this.written)
     return 'yes'
   }

@@ -68,8 +68,8 @@ export type Phase =
   /** What the student changed is being put back. */
   | { readonly kind: 'mending'; readonly at: number }
   | { readonly kind: 'running'; readonly at: number }
-  /** The block that runs waits for a command of the student's. `shown`: the student asked for it. `other`: another command was typed. */
-  | { readonly kind: 'turn'; readonly at: number; readonly line: number; readonly shown: boolean; readonly other: boolean }
+  /** The block that runs waits for a command of the student's. `shown`: the student asked for it. */
+  | { readonly kind: 'turn'; readonly at: number; readonly line: number; readonly shown: boolean }
   /** A todo: the student's own commands, until an empty Enter. `told`: that nothing was typed, so that the next Enter means it. */
   | { readonly kind: 'doing'; readonly at: number; readonly typed: boolean; readonly told: boolean }
   | { readonly kind: 'failed'; readonly at: number; readonly explained: boolean }
@@ -126,8 +126,8 @@ export type PlayInput =
   | { readonly type: 'stop' }
   | { readonly type: 'choose'; readonly choice: number }
   | { readonly type: 'turn-begun'; readonly at: number; readonly line: number }
-  /** What was typed is no command that the lesson waits for. */
-  | { readonly type: 'turn-missed' }
+  /** What was typed is no command that the lesson waits for. `held`: this line did not run. */
+  | { readonly type: 'turn-missed'; readonly held?: string }
   /** `command`: as it is run, which may be as the student typed it. */
   | { readonly type: 'step-begun'; readonly at: number; readonly line: number; readonly command?: string }
   | {
@@ -137,8 +137,8 @@ export type PlayInput =
       readonly passed: boolean
       readonly answer: readonly string[]
     }
-  /** All its commands were run. */
-  | { readonly type: 'block-ended'; readonly at: number; readonly result: CaseResult }
+  /** All its commands were run. `changes`: what the student did meanwhile. */
+  | { readonly type: 'block-ended'; readonly at: number; readonly result: CaseResult; readonly changes?: Changes | null }
   /** What it left in the background has ended too; it may have failed by that. */
   | { readonly type: 'block-over'; readonly at: number; readonly result: CaseResult }
   | { readonly type: 'mended'; readonly lines: readonly string[]; readonly whole: boolean }

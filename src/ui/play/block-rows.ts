@@ -1,6 +1,8 @@
 /** A block of a lesson: its commands, ticked one by one. What is only checked or named stands behind one row, and a task of the student's in its words. */
+
 import { ellipsize, printable } from '../../lab/execute/text-width.ts'
 import type { LabBlock } from '../../lab/language/lab-types.ts'
+import { isBookkeeping } from '../../lab/language/which-command.ts'
 import { stepsOf } from '../../lab/play/reduce.ts'
 import type { BlockProgress, StepProgress } from '../../lab/play/types.ts'
 import { fitRow, type Row, rowWidth, type Style, span, type Tone } from '../style.ts'
@@ -57,7 +59,7 @@ function untilTurn(steps: readonly StepProgress[]): readonly StepProgress[] {
   return turn < 0 ? steps : steps.slice(0, turn + 1)
 }
 
-const onlyLooks = ({ command, yours }: StepProgress): boolean => yours !== true && /^(?:expect|always|let|mark)\b/.test(command)
+const onlyLooks = ({ command, yours }: StepProgress): boolean => yours !== true && isBookkeeping(command)
 
 /** Checks that follow one another are one group, until a comment says something new; any other command is a group of its own. */
 function groupsOf(steps: readonly StepProgress[], open: boolean): readonly (readonly StepProgress[])[] {

@@ -6,6 +6,7 @@ import { PACE_MS } from '../../lab/play/estimate.ts'
 import { countsOf, playCommand } from '../../lab/play/lesson.ts'
 import { playLine } from '../../lab/play/lessons.ts'
 import { retryFrom } from '../../lab/play/reduce.ts'
+import { holdsTodo } from '../../lab/play/solution.ts'
 import type { Outcome, Phase, PlayState } from '../../lab/play/types.ts'
 import { duration, eventLines, failedCommand, stallLines, verdictWords } from '../../report/format.ts'
 import { statusOfCheck, unexplained } from '../../report/outcome.ts'
@@ -56,19 +57,16 @@ function phaseRows(state: PlayState, columns: number, style: Style): readonly Ro
         ...say(`You ${listed(phase.changes.words)}.`, 'warn'),
         ...say(
           phase.changes.commands === null
-            ? 'Only a fresh cluster puts that back: set it up again and go on (Enter), go on as it is (g Enter).'
-            : 'Put back and go on (Enter), go on as it is (g Enter).',
+            ? 'Only a fresh cluster undoes that. Start one and go on (Enter), or keep it as it is (g Enter).'
+            : 'Undo that and go on (Enter), or keep it (g Enter).',
         ),
       ]
     case 'mending':
-      return say('Putting back …', 'dim')
+      return say('Undoing your changes …', 'dim')
     case 'running':
       return []
     case 'turn':
-      return [
-        ...(phase.other ? say('The lesson means another command.', 'warn') : []),
-        ...say(phase.shown ? 'Type it, or press Enter: then the lesson does it.' : TASK),
-      ]
+      return say(phase.shown ? 'Type it, or press Enter: then the lesson does it.' : TASK)
     case 'doing':
       return phase.told
         ? say('You have typed nothing yet: Enter again judges it as it is.', 'warn')
@@ -186,6 +184,7 @@ export function doneLines(state: PlayState, next: Outcome['next'], at: 'prompt' 
   const [other] = state.lesson.otherModes
   return [
     `${steps} of ${of} steps passed${asked === 0 ? '' : `, ${right} of ${asked} predictions right${atLast}`}.`,
+    ...(learnt < asked && !holdsTodo(state) ? ['Not learnt yet: a question is still open. Play the lesson again to answer it.'] : []),
     ...(other === undefined
       ? []
       : [

@@ -1,9 +1,12 @@
 /** The lesson beside the lab: a window on its rows that follows what happens, and the few keys that mean something on an empty prompt. */
+
+import { VIEW_KEYS } from '../../lab/language/view-names.ts'
 import { commandOnFrom, countsOf } from '../../lab/play/lesson.ts'
 import { playLine } from '../../lab/play/lessons.ts'
 import type { Player } from '../../lab/play/player.ts'
 import { orderOf } from '../../lab/play/questions.ts'
 import type { Phase, PlayState } from '../../lab/play/types.ts'
+import { viewNow } from '../../lab/play/view-now.ts'
 import { toType } from '../../to-type.ts'
 import type { Key } from '../keys.ts'
 import type { Area, Guide } from '../screen/types.ts'
@@ -88,6 +91,11 @@ export class PlayGuide implements Guide {
     return phase.kind === 'done' && phase.outcome.next !== null ? playLine(phase.outcome.next, 'prompt') : null
   }
 
+  get view(): string | null {
+    const name = viewNow(this.#player.state)
+    return name === null ? null : VIEW_KEYS[name]
+  }
+
   get keys(): string {
     this.#catchUp()
     const { phase, notice } = this.#player.state
@@ -99,13 +107,13 @@ export class PlayGuide implements Guide {
         return `${choicesOf(this.#player.state, phase.at)}: ${notice === null ? 'your guess' : 'a guess is enough'}${back}`
       case 'ready':
         if (beginsWithTask(this.#player.state, phase.at)) return `type the command · Enter shows it${back}`
-        return `Enter ${phase.at < this.#player.state.lesson.parts.length ? 'runs the step' : 'judges'}${back}`
+        return `Enter ${phase.at < this.#player.state.lesson.parts.length ? 'runs the step' : 'checks the run'}${back}`
       case 'running':
         return 'ctrl-c stops the step'
       case 'turn':
         return phase.shown ? 'type it, or Enter does it' : `type the command · Enter shows it${back}`
       case 'changed':
-        return 'Enter puts back and goes on · g Enter goes on as it is'
+        return 'Enter undoes it and goes on · g Enter goes on as it is'
       case 'doing':
         return phase.told ? 'nothing typed yet: Enter again judges it as it is' : `Enter when you are done${back}`
       case 'failed':
@@ -227,11 +235,13 @@ export class PlayGuide implements Guide {
 
   /** What is new begins below the end of what ran; while something runs or is told, its end is in sight. */
   #place(length: number, { fresh, ran, focus }: LessonRows): void {
-    const { phase } = this.#player.state
-    const reading = isReading(phase)
+    const { phase, notice } = this.#player.state
+    const missed =
+      notice?.tone === 'warn' && (phase.kind === 'turn' || (phase.kind === 'ready' && beginsWithTask(this.#player.state, phase.at)))
+    const reading = isReading(phase) && !missed
     const kind = reading ? 'reading' : phase.kind
-    const more = phase.kind === 'turn' ? `${phase.line} ${phase.shown} ${phase.other}` : 'explained' in phase && phase.explained
-    const place = `${kind} ${placeOf(this.#player.state)} ${more}`
+    const more = phase.kind === 'turn' ? `${phase.line} ${phase.shown}` : 'explained' in phase && phase.explained
+    const place = `${kind} ${placeOf(this.#player.state)} ${more} ${missed && notice.lines}`
     const last = Math.max(0, length - this.#height)
     if (phase.kind === 'running') this.#top = Math.min(last, Math.max(0, (focus ?? 0) - BEFORE))
     else if (place !== this.#placed) this.#top = reading ? Math.min(last, fresh - (ran ? Math.floor(this.#height * LOOK_BACK) : 0)) : last
@@ -252,7 +262,7 @@ export class PlayGuide implements Guide {
 
 /** The lesson and the keys say what comes now. */
 function saysEnough(phase: Phase): boolean {
-  return isReading(phase) || (phase.kind === 'turn' && !phase.other)
+  return isReading(phase) || phase.kind === 'turn'
 }
 
 /** Nothing runs and nothing is wrong: the page is the person's. */

@@ -39,7 +39,7 @@ export function answerRows({ choices, because }: Prediction, chosen: number, col
   const look = blockLook(said?.right === true ? 'passed' : 'failed')
   const verdict = said?.right === true ? `You were right: ${said.text}` : `You said: ${said?.text ?? ''}`
   const no = said?.right === true || said?.why === undefined ? [] : hang(`${MARGIN}  `, inlineRows(capital(said.why), width, style))
-  const right = said?.right === true ? [] : hang(`${MARGIN}  `, inlineRows(`It is: ${rights.join('; ')}`, width, style, 'bold'))
+  const right = said?.right === true ? [] : hang(`${MARGIN}  `, inlineRows(`Right answer: ${rights.join('; ')}`, width, style, 'bold'))
   const head = hang(`${MARGIN}${playSign(look?.sign ?? 'dot', style)} `, inlineRows(verdict, width, style, 'bold'), look?.tone ?? 'dim')
   return [...head, ...no, ...right, ...why]
 }

@@ -1,5 +1,6 @@
 /** From all there is to what stands on the screen, and where its cursor is: pure. */
 import type { Scene } from '../../stream/scene.ts'
+import { sidesOf } from '../../stream/sides.ts'
 import type { Style } from '../style.ts'
 import type { CursorPlace } from './frame-sink.ts'
 import { type Layout, layoutOf } from './layout.ts'
@@ -63,13 +64,19 @@ function tipIn({ scene, state, done, guide }: Model, hidden: number, { ascii }: 
   const { filter } = viewState(state)
   if (filter !== '' && state.focus !== 'filter') return `only what has: ${filter} · / changes it, Esc there shows everything`
   if (hidden > 0 && state.view === '1') return `${ascii ? '^' : '↑'} ${hidden} more row${hidden === 1 ? '' : 's'} above: PgUp`
-  return guide === null ? tipOf(scene, done) : ''
+  if (guide === null) return tipOf(scene, done)
+  return state.view !== '1' && state.view === guide.view ? `the lesson shows view ${state.view}; 1 shows the servers` : ''
 }
 
 export function frameOf(model: Model, size: Area, style: Style): Frame {
   const { scene, state, views, guide, heldSeconds } = model
   const banner = guide === null ? bannerLines(scene, size.columns) : []
-  const layout = layoutOf({ ...size, nodes: scene.nodes.length, banner: banner.length, guided: guide !== null })
+  const apart =
+    sidesOf(
+      scene.nodes.map(({ id }) => id),
+      scene.bent,
+    ).sides.length > 1
+  const layout = layoutOf({ ...size, nodes: scene.nodes.length, banner: banner.length, guided: guide !== null, apart })
   const { scroll, filter } = viewState({ ...state, view: '1' })
   const transcript = transcriptRows(model.items, { back: scroll, filter, nowMs: model.nowMs }, layout.transcript, style)
   // In a view what was typed last still has to show what came of it.

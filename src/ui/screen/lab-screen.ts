@@ -55,6 +55,8 @@ export class LabScreen {
   #held: Scene | null = null
   /** The clock of the picture that was drawn last. */
   #drawnNs = 0
+  /** The view that the guide asked for last. */
+  #guided: string | null = null
   #drawnItems: readonly Item[] = []
   #armedUntilMs = 0
   #leaving = false
@@ -309,11 +311,20 @@ export class LabScreen {
     this.#drawnItems = items
   }
 
+  /** Only when its wish changes: the digits stay the person's, and so does a view that they chose. */
+  #followGuide(): void {
+    const view = this.#options.guide?.view ?? null
+    if (view === this.#guided) return
+    if (view !== null || this.#state.view === this.#guided) this.#state = { ...this.#state, view: view ?? '1' }
+    this.#guided = view
+  }
+
   #frameOf(size: Size): Frame {
     const nowMs = this.#options.now()
     this.#log.tell(nowMs)
     this.#keepPlace(nowMs)
     this.#letGo()
+    this.#followGuide()
     if (this.#state.hint === AGAIN && nowMs >= this.#armedUntilMs) this.#state = { ...this.#state, hint: null }
     return frameOf(this.#model(), size, this.#options.style)
   }

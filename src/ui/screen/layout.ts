@@ -10,6 +10,8 @@ export interface LayoutInput extends Area {
   readonly banner: number
   /** A lab file stands beside. */
   readonly guided: boolean
+  /** A cut keeps servers apart. */
+  readonly apart?: boolean
 }
 
 export interface Layout {
@@ -81,7 +83,7 @@ function guideAbove({ rows, nodes }: LayoutInput, bottom: number): number {
 type Inner = Omit<Layout, 'guide' | 'beside' | 'columns' | 'bottom'>
 
 /** The rows above the prompt, given away from the most to the least important. */
-function inside({ nodes, banner, guided, columns: all }: LayoutInput, columns: number, rows: number): Inner {
+function inside({ nodes, banner, guided, apart, columns: all }: LayoutInput, columns: number, rows: number): Inner {
   let left = rows
   const take = (wanted: number, fewest: number, keep: number): number => {
     const given = Math.min(wanted, left - keep)
@@ -100,7 +102,8 @@ function inside({ nodes, banner, guided, columns: all }: LayoutInput, columns: n
   left -= gaps
   const sideColumns = columns >= WIDE && left >= 8 ? Math.min(MOST_SIDE, Math.floor(columns * SIDE_SHARE)) : 0
   // The transcript gives it up: a row less of what was said against who stands together now.
-  const picture = sideColumns === 0 ? take(left >= SPARE_FROM ? ROOMY_PICTURE : PICTURE, PICTURE, LEAST_TRANSCRIPT) : 0
+  const belowPicture = guided && apart === true ? LEAST_GUIDED : LEAST_TRANSCRIPT
+  const picture = sideColumns === 0 ? take(left >= SPARE_FROM ? ROOMY_PICTURE : PICTURE, PICTURE, belowPicture) : 0
   const tail = tailUnder(rows - header)
   return {
     header,

@@ -1,6 +1,8 @@
 /** The transcript as it grows: from what is typed here, and from what the lab tells. */
+
 import { attempt } from '../../lab/language/errors.ts'
 import { commandText, tokenize } from '../../lab/language/tokens.ts'
+import { isBookkeeping } from '../../lab/language/which-command.ts'
 import type { Answer, LabEvent } from '../../lab/types.ts'
 import { isEcho } from '../answer-text.ts'
 import { EventFlow } from '../event-flow.ts'
@@ -81,13 +83,14 @@ export class TranscriptLog {
       if (event.scripted !== true) return lengthMs !== null && this.#runs(line, run)
       const item: Item = { type: 'command', line, sinceMs: nowMs, ...run, outcome: null }
       this.#scripted = [...this.#scripted, item].slice(-MAX_ITEMS)
-      this.#add(item)
+      if (!isBookkeeping(line)) this.#add(item)
       return true
     }
     if (event.scripted !== true) return false
     const item = this.#scripted.find((one) => one.type === 'command' && one.line === event.command)
     if (item === undefined || !isAnswer(event.answer)) return false
     this.#scripted = this.#scripted.filter((one) => one !== item)
+    if (event.answer.status !== 'ok' && !this.#items.includes(item)) this.#add(item)
     this.#complete(item, { type: 'answer', answer: event.answer })
     this.#guided(event.answer)
     return true

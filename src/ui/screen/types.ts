@@ -47,6 +47,8 @@ export interface Guide {
   rows(area: Area, style: Style): readonly Row[]
   /** What the prompt offers in its ghost text on an empty line, null for nothing. */
   readonly ghost: string | null
+  /** The digit of the view that it wants in sight now; null for none. */
+  readonly view?: string | null
   /** For the bottom row: `Enter runs the next step · e explains`. */
   readonly keys: string
   /** A key on an empty prompt. True: it was for the guide, the prompt shall not have it. */

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { COURSE_WORDS } from '../../../src/lab/language/course-words.ts'
 import { helpFor } from '../../../src/lab/language/help.ts'
-import { learnAtPrompt } from '../../../src/lab/play/learn.ts'
+import { learnAbout } from '../../../src/lab/play/learn.ts'
 import { labsFolder } from '../../../src/lab/suites/shipped-labs.ts'
 import { dynamo, raft } from './words.ts'
 
@@ -30,8 +30,9 @@ test('blanks, plurals and capitals are as people write them', () => {
 })
 
 test('learn takes them too', () => {
-  const learnt = (theme: string): string => JSON.stringify(learnAtPrompt({ XDG_STATE_HOME: '/no/such/folder' }, theme))
+  const learnt = (theme: string): string => JSON.stringify(learnAbout({ XDG_STATE_HOME: '/no/such/folder' }, theme))
   expect(learnt('elections')).toContain('election/first-leader')
   expect(learnt('siblings')).toContain('play dynamo/siblings')
+  expect(JSON.stringify(learnAbout({}, 'split brain', 'shell'))).toMatch(/splitbrain\S* play primary\/two-primaries/)
   expect(learnt('cooking')).toContain('there is no week or theme cooking')
 })

@@ -164,7 +164,7 @@ test('after its block the guess is judged, right or wrong, and the section ticke
     '  ✓ 1 check',
     '',
     '  ✗ You said: nothing',
-    '    It is: Oslo',
+    '    Right answer: Oslo',
     '    A majority has it.',
     '',
     '▸ Second',
@@ -259,7 +259,7 @@ test('a task hides the command until the student asks for it, and what follows u
   expect(guide.ghost).toBeNull()
   expect(guide.line('kill n9')).toBe(false)
   player.take({ type: 'turn-missed' })
-  expect(rows().slice(-2)).toEqual(['The lesson means another command.', 'Type the command. Enter shows it.'])
+  expect(rows().slice(-3)).toEqual(['The task asks for another command.', '', 'Type the command. Enter shows it.'])
   guide.key(enter)
   expect(guide.ghost).toBe('kill $old')
   expect(rows()).toContain('      kill $old')
@@ -296,7 +296,7 @@ test('a todo without a command says so at the first Enter, and gets no tick at t
 test('what the student changed is named, and two keys answer', () => {
   const changes = { words: ['killed n3', 'made cut n1 | n2'], commands: ['heal', 'restart n3'] }
   const { player, guide, rows } = guided(...answered, { type: 'go-on', changes })
-  expect(rows(40, 60).slice(-2)).toEqual(['You killed n3 and made cut n1 | n2.', 'Put back and go on (Enter), go on as it is (g Enter).'])
+  expect(rows(40, 60).slice(-2)).toEqual(['You killed n3 and made cut n1 | n2.', 'Undo that and go on (Enter), or keep it (g Enter).'])
   expect(['k', 'r', 'e'].map((line) => guide.line(line))).toEqual([false, false, false])
   guide.line('g')
   expect(player.state.phase).toEqual({ kind: 'running', at: FIRST })
@@ -437,7 +437,7 @@ because: a majority has voted.
   const block = lesson.parts.findIndex(({ kind }) => kind === 'lab')
   player.take({ type: 'opened' }, { type: 'choose', choice: 0 }, { type: 'go-on', changes: null })
   player.take({ type: 'block-ended', at: block, result: { ...passed, status: 'passed' } })
-  expect(rows()).toEqual(expect.arrayContaining(['  ✗ You said: nobody', '    A majority is up.', '    It is: one']))
+  expect(rows()).toEqual(expect.arrayContaining(['  ✗ You said: nobody', '    A majority is up.', '    Right answer: one']))
   guide.key(enter)
   expect(rows().slice(-6)).toEqual([
     'One question comes back',

@@ -318,6 +318,14 @@ describe('another size', () => {
 })
 
 describe('a guide', () => {
+  it('brings up a view, which a digit leaves again', async () => {
+    const nothing = { key: () => false, line: () => false, interrupt: () => false, listen: () => () => {}, summary: () => [] }
+    const { terminal, sees } = start(undefined, { ...nothing, rows: () => [], ghost: null, keys: '', view: '3' })
+    await sees(/the lesson shows view 3/)
+    terminal.type('1')
+    await sees(/node state role/)
+  })
+
   it('has the keys on an empty line and the lines that it wants, and the prompt all others', async () => {
     const heard: string[] = []
     const guide: Guide = {

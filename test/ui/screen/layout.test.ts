@@ -78,6 +78,12 @@ describe('the layout', () => {
     expect(of(50, false).tail.rows).toBe(4)
   })
 
+  it('a lesson on a small screen has the picture as soon as a cut keeps servers apart', () => {
+    const of = (apart: boolean) => layoutOf({ columns: 80, rows: 24, nodes: 5, banner: 0, guided: true, apart })
+    expect(of(false)).toMatchObject({ picture: 0, nodes: 6 })
+    expect(of(true)).toMatchObject({ picture: 2, nodes: 6, transcript: { rows: 2 } })
+  })
+
   it('a lesson leaves all five nodes in sight on small screens: transcript, ribbon and its own rows give way first', () => {
     for (const size of [
       { columns: 80, rows: 24 },

@@ -23,7 +23,11 @@ export const labCommands: readonly CoreCommand[] = [
     examples: ['learn', 'learn 5', 'learn network'],
     args: [{ name: 'THEME', kind: 'word', optional: true }],
     options: NO_OPTIONS,
-    parse: (cursor) => ({ name: 'learn', theme: cursor.atEnd ? null : cursor.word('a theme') }),
+    parse: (cursor) => {
+      const words: string[] = []
+      while (!cursor.atEnd) words.push(cursor.word('a theme'))
+      return { name: 'learn', theme: words.length === 0 ? null : words.join(' ') }
+    },
   },
   {
     name: 'play',

@@ -19,7 +19,7 @@ const BETWEEN = 1
 export const linksView = sheetView({
   digit: '3',
   name: 'links',
-  help: 'a matrix from × to: cuts, one-way cuts, held and bent links, datagrams a second; what is bent in words below',
+  help: 'a matrix from × to: cuts, one-way cuts, held, slow and lossy links, datagrams a second; each fault in words below',
   begins: 'top',
   sheet,
 })
@@ -46,7 +46,7 @@ function sheet({ scene, state, area, style }: Request): Sheet {
     grid.ids.length === 0 ? [] : [headRow(grid, state.node), ...grid.ids.map((from) => matrixRow(from, grid, scene, state.node, style))]
   const left = grid.left > 0 ? [[span(`and ${grid.left} more, for whom there is no room`, 'dim')] as Row] : []
   const said =
-    words.length > 0 ? words : [[span(scene.bent.length > 0 ? 'nothing fits the filter' : 'every link is as it was made', 'dim')] as Row]
+    words.length > 0 ? words : [[span(scene.bent.length > 0 ? 'nothing fits the filter' : 'all links work normally', 'dim')] as Row]
   return {
     head: [title('links', legend, style)],
     body: [...matrix, ...left, [], ...said],

@@ -73,11 +73,11 @@ describe('the header', () => {
   })
 
   it('tells what is seen and what is to come where they differ; for want of room what is seen comes first', () => {
-    const observed = { state: 'degraded', why: 'stand-ins for each other', sinceNs: 0 } as const
+    const observed = { state: 'degraded', why: 'nodes stand in for each other', sinceNs: 0 } as const
     const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '7 of 64 partitions without data' } as const
     const cut = { ...busy, observed, predicted }
-    expect(header(cut, 120)[0]).toMatch(/^ ◐ degraded {2}stand-ins for each other; 7 of 64 partitions without data +raft · 5 nodes/)
-    expect(header(cut, 60)[0]).toMatch(/^ ◐ degraded {2}stand-ins for each other +raft/)
+    expect(header(cut, 120)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other; 7 of 64 partitions without data +raft · 5 nodes/)
+    expect(header(cut, 60)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other +raft/)
   })
 
   it('never leaves out that something is broken, and cuts no figure: curves go first, then delays, then the words', () => {

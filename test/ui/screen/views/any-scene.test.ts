@@ -44,7 +44,7 @@ describe('every view', () => {
     for (const scene of [emptyScene('raft', []), emptyScene('dynamo', ['n1', 'n2', 'n3'])]) {
       const said = views.map(({ name }) => drawn(name, scene, { columns: 80, rows: 20 }).join(' '))
       expect(said[0]).toContain('nothing was said yet')
-      expect(said[1]).toContain('every link is as it was made')
+      expect(said[1]).toContain('all links work normally')
       expect(said[2]).toContain('no node has told yet what it keeps')
       expect(said[3]).toContain('nothing happened yet')
       expect(said[4]).toContain('nothing is watched yet')

@@ -1,0 +1,12 @@
+import type { ViewName } from '../language/view-names.ts'
+import type { PlayState } from './types.ts'
+
+/** The view that the newest block has asked for so far. It stays while the student reads what follows. Null: the usual one. */
+export function viewNow({ lesson, blocks, phase }: PlayState): ViewName | null {
+  if (phase.kind === 'rebuilding' || phase.kind === 'judging' || phase.kind === 'done') return null
+  const at = Math.max(...blocks.keys())
+  const part = lesson.parts[at]
+  if (part?.kind !== 'lab') return null
+  const reached = phase.kind === 'turn' ? phase.line : blocks.get(at)?.steps.findLast(({ status }) => status !== 'waiting')?.line
+  return part.steps.findLast(({ line, view }, i) => view !== undefined && (i === 0 || line <= (reached ?? 0)))?.view ?? null
+}
