@@ -71,7 +71,7 @@ function counted(cell: Cell, { f, outcome, completion, invoke }: Operation): Cel
 /** Never invalid: how available is available enough nobody said. */
 export const availability: Checker = {
   name: 'availability',
-  help: 'a report: who was answered between one fault and the next, not-found counted apart, and how long it took until the first',
+  help: 'a report: how many requests got an answer after each fault, and how soon; not-found has a count of its own',
   check: (history, _limits, faults = []) => report(history, faults),
 }
 

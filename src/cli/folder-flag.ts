@@ -7,7 +7,7 @@ export interface FolderFlag {
 }
 
 export function addFolderFlag(command: Command): void {
-  command.option('--folder <path>', 'where runs are kept, in a folder .splitbrain; here unless said', named)
+  command.option('--folder <path>', 'where runs are kept, in a folder .splitbrain; here by default', named)
 }
 
 /** A shell makes an empty word of a variable that nobody set. */

@@ -7,5 +7,5 @@ export interface ThemeFlag {
 }
 
 export function addThemeFlag(command: Command): void {
-  command.addOption(new Option('--theme <name>', 'colours for this ground; auto asks the terminal for its own (auto)').choices(themes))
+  command.addOption(new Option('--theme <name>', 'colours for a light or dark background; auto asks the terminal (auto)').choices(themes))
 }

@@ -13,8 +13,8 @@ describe('on three nodes', () => {
   const { say, must, events } = shared
 
   test('a bent clock and a bent disk are named, make the prediction uncertain, and are undone as they say', async () => {
-    expect(await say('clock n1 +60s')).toBe('ok bent the clock of n1; undo: clock n1 ok')
-    expect(await say('clock n1 drift=1%')).toBe('ok bent the clock of n1; undo: clock n1 ok')
+    expect(await say('clock n1 +60s')).toBe('ok changed the clock of n1; undo: clock n1 ok')
+    expect(await say('clock n1 drift=1%')).toBe('ok changed the clock of n1; undo: clock n1 ok')
     expect(await say('disk n2 slow=5ms')).toBe('ok disk of n2: slow; undo: disk n2 ok')
     expect(shared.lab.run.faults()).toEqual(['n1 clock +60000 ms', 'n1 clock drift 1.00 %', 'n2 disk slow 5 ms'])
     expect(shared.lab.run.health.predicted.uncertain).toBe(true)

@@ -31,9 +31,9 @@ export function addMarkFlags(command: Command): void {
       new Option('--separator <name>', 'between the cells; with --excel that of your language').choices(['comma', 'semicolon', 'tab']),
     )
     .addOption(new Option('--seed-from <what>', 'a seed from the name of each file, the same for ever').choices(['name']))
-    .option('--seeds <count>', 'run each solution under so many seeds; two or three unless said', seedCount)
+    .option('--seeds <count>', 'run each solution under so many seeds; two or three by default', seedCount)
     .option('--shard <part/of>', 'only this part of the students, such as 2/5, for one of several machines', shard)
-    .option('--jobs <count>', 'students at once; one a processor unless said', jobCount, USUAL_JOBS)
+    .option('--jobs <count>', 'students at once; one a processor by default', jobCount, USUAL_JOBS)
     .option('--patience <factor>', 'multiplies within and operation timeouts', patience, 1)
     .option('--blank <lab>', 'print the handout of a key: todos empty, predictions open')
   addFolderFlag(command)

@@ -18,7 +18,7 @@ export async function markCommand(world: Context, solutions: readonly string[], 
   if (flags.blank !== undefined) return blank(world, flags.blank, solutions)
   const { key, csv } = flags
   if (solutions.length === 0) throw new UsageError(`whose solutions? ${toType('splitbrain mark SOLUTIONS… --key LAB.md --csv FILE')}`)
-  if (key === undefined) throw new UsageError('--key LAB.md says what the solutions are held against')
+  if (key === undefined) throw new UsageError('--key LAB.md names the lab that checks the solutions')
   if (csv === undefined) throw new UsageError('--csv FILE says where the marks go; - is standard output')
   checkOutputs([csv])
   const progress = new ProgressLine(world, csv === '-')

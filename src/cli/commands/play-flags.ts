@@ -15,7 +15,7 @@ export interface PlayFlags extends FolderFlag, ThemeFlag {
 export function addPlayFlags(command: Command): void {
   command
     .argument('[file]', 'a lab file, or a name that splitbrain learn lists')
-    .option('--mode <name>', 'which store, for a lab of several; the first it names unless said')
+    .option('--mode <name>', 'which store, for a lab of several; the first it names by default')
     .option('--until <heading>', 'run everything before this heading, then hand over')
     .option('--seed <seed>', "instead of the lab's own", seedText)
     .option('--patience <factor>', 'multiplies within and operation timeouts', patience, 1)

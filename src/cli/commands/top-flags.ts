@@ -11,7 +11,7 @@ export interface TopFlags extends ThemeFlag {
 
 export function addTopFlags(command: Command): void {
   command
-    .option('--lab <which>', 'by its process, as the lab says it, or the path of its socket; the newest one that runs unless said')
+    .option('--lab <which>', 'by its process, as the lab says it, or the path of its socket; the newest one that runs by default')
     .option('--wait', 'wait for a lab where none is running')
     .option('--once', 'print the picture once, as text, and leave; so does a pipe')
     .option('--ascii', 'only ASCII signs')

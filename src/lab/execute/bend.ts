@@ -23,7 +23,7 @@ export async function executeClock(scope: Scope, command: ClockCommand): Promise
   if (command.change.kind === 'ok')
     return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'as others left them' : 'true again'}`)
   rememberLast(scope, ids)
-  return ok(`bent the clock of ${names}; undo: clock ${names} ok`)
+  return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
 }
 
 /** Chaos gives back what it found, unless somebody has set another amount since. `wanted`: zero takes back. */

@@ -1,4 +1,4 @@
-/** How `check` used to answer: a lab that compares those words still passes. */
+/** How commands used to answer: a lab that compares those words still passes. */
 import { type Match, matchAnswer } from './match.ts'
 
 /** More checks than these at once no mode has; their orders are tried one by one. */
@@ -8,7 +8,22 @@ const STATUS = /^(?:(?:fail|unknown) check: )?/
 /** As `matchAnswer`, and the answer may also read as an older version would have given it. */
 export function matchToday(expected: readonly string[], actual: readonly string[]): Match {
   const match = matchAnswer(expected, actual)
-  return match.ok || !olderReadings(actual).some((lines) => matchAnswer(expected, lines).ok) ? match : { ok: true }
+  return match.ok || ![actual.map(inOlderWords), ...olderReadings(actual)].some((lines) => matchAnswer(expected, lines).ok)
+    ? match
+    : { ok: true }
+}
+
+const REWORDED: readonly (readonly [today: RegExp, before: string])[] = [
+  [/^ok changed the clock of /, 'ok bent the clock of '],
+  [/\bnodes stand in for /, 'stand-ins for '],
+  [/ lack copies; /, ' lack homes; '],
+  [/\b(n\d+) thinks (n\d+) is down$/, '$1 takes $2 to be down'],
+  [/^1 hint waits\b/, '1 hint wait'],
+  [/: it cannot reach a majority$/, ': no majority answers'],
+]
+
+function inOlderWords(line: string): string {
+  return REWORDED.reduce((text, [today, before]) => text.replace(today, before), line)
 }
 
 /** The checks stood in the order of the mode, whatever they said, and the checker's own reads had another name. */

@@ -33,7 +33,7 @@ export function objection(command: ParsedCommand, allowance: Allowance): string 
     const why = Object.hasOwn(RESERVED, word) ? RESERVED[word] : undefined
     if (why !== undefined && !allowance.words.has(word)) return `${word} does not belong in this block: ${why}`
     if (each.name === 'let' && allowance.names.has(each.variable)) return `$${each.variable} is named by the lab; take another name`
-    if (wantsViolation(each) && !allowance.words.has(VIOLATION)) return 'that a promise is broken only the lab itself may expect'
+    if (wantsViolation(each) && !allowance.words.has(VIOLATION)) return 'a solution may not expect a check to fail'
   }
   const last = chain.at(-1) ?? command
   if (command.background && !MAY_GO_ON.has(last.name) && !allowance.words.has('&'))

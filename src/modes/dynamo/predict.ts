@@ -159,7 +159,7 @@ function wordsFor(fate: Exclude<Fate, 'uncounted'>, partitions: string, by: read
         ? `every partition's home linked; ${canLose(spare, 'whole')}`
         : `all ${n} homes linked everywhere; ${canLose(spare, 'whole')}`
     case 'lacking':
-      return `${partitions} lack homes; ${canLose(spare, 'broken')}`
+      return `${partitions} lack copies; ${canLose(spare, 'broken')}`
     case 'no-data':
       return `${partitions} without data via ${through}`
     case 'unreachable':

@@ -60,7 +60,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['async', 'blocking', 'off'],
     fallback: 'async',
     live: true,
-    help: 'mend what a read found stale: after the answer, before it, or never',
+    help: 'repair old copies that a read found: after the answer, before it, or never',
   },
   { name: 'hinted-handoff', kind: 'on-off', fallback: 'on', live: true, help: 'stand-ins keep writes for homes that are away' },
   { name: 'hint-window', kind: 'duration', fallback: '10m', live: true, help: 'no new hint once the oldest for a home is this old' },
@@ -132,7 +132,7 @@ export const settings: readonly SettingSpec[] = [
     live: true,
     help: 'so many bytes of old records, and three times what is needed, are cleaned off a disk',
   },
-  { name: 'grace', kind: 'duration', fallback: '30s', live: true, help: 'how old a tombstone must be before it may be reaped' },
+  { name: 'grace', kind: 'duration', fallback: '30s', live: true, help: 'how old a tombstone must be before it may be deleted' },
   { name: 'admission', kind: 'on-off', fallback: 'on', live: true, help: 'background work gives way to foreground latency' },
   {
     name: 'foreground-target',

@@ -63,7 +63,7 @@ export const subjects: readonly SubjectSpec[] = [
   },
   aboutNode('keys', 'keys of which it keeps a copy, deleted ones that are not reaped among them', ({ keys }) => keys),
   aboutNode('hints', 'copies it keeps for homes that were away', hintsOf),
-  aboutNode('down', 'the nodes that it takes to be down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
+  aboutNode('down', 'the nodes that it thinks are down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
   aboutNode('incoming', 'partitions it became a home of and has not received whole', ({ incoming }) => incoming),
   aboutNode(
     'uncounted',
@@ -181,7 +181,7 @@ function concernOf(statuses: readonly DynamoStatus[], away: readonly EndpointId[
   const uncounted = uncountedIn(statuses)
   if (away.length > 0) {
     const also = uncounted.length > 0 ? `; ${counting} do not count ${some(uncounted)}` : ''
-    return { kind: 'degraded', why: `stand-ins for ${downWords(statuses, away)}${also}` }
+    return { kind: 'degraded', why: `nodes stand in for ${downWords(statuses, away)}${also}` }
   }
   if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${some(uncounted)} yet: copies still come` }
   const waiting = new Map<EndpointId, number>()

@@ -63,7 +63,7 @@ export class DynamoWatch implements InvariantWatch {
 
   #forOthers(id: EndpointId, status: DynamoStatus): void {
     if (Object.hasOwn(status.hints, id)) this.#others.broken(`${id} keeps ${plural(status.hints[id] ?? 0, 'hint')} for itself`)
-    if (status.down.includes(id)) this.#others.broken(`${id} takes itself to be down`)
+    if (status.down.includes(id)) this.#others.broken(`${id} thinks that it is down itself`)
     this.#others.kept('no node keeps one for itself')
   }
 

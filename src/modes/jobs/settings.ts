@@ -97,7 +97,7 @@ export const settings: readonly SettingSpec[] = [
     kind: 'duration',
     fallback: '1s',
     live: true,
-    help: 'a server or balancer that says nothing for so long is taken to be down',
+    help: 'a server or balancer that is silent for so long counts as down',
   },
   {
     name: 'broken',

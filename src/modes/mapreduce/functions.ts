@@ -1,5 +1,5 @@
 /**
- * The two functions of a job, and what is done around them: pairs are parted by their key, sorted, and grouped. A machine does this over a few lines,
+ * The two functions of a job, and what is done around them: pairs are separated by their key, sorted, and grouped. A machine does this over a few lines,
  * and a thread over files (host/tasks), so the rules stand here once.
  */
 

@@ -68,7 +68,7 @@ export const settings: readonly SettingSpec[] = [
     kind: 'duration',
     fallback: '1s',
     live: true,
-    help: 'the monitor takes a server to be down that is silent for so long',
+    help: 'for the monitor, a server that is silent for so long counts as down',
   },
   { name: 'ping', kind: 'duration', fallback: '100ms', live: true, help: 'how often servers tell the monitor how they are' },
   {
@@ -85,7 +85,7 @@ export const settings: readonly SettingSpec[] = [
     choices: READS,
     fallback: 'primary',
     live: true,
-    help: 'who answers reads. any: any server, from its own copy. own-writes, sticky, position: the same, each with a remedy against old news',
+    help: 'who answers reads. any: any server, from its own copy. own-writes, sticky, position: the same, each with a way to avoid stale reads',
   },
   {
     name: 'own-writes-for',

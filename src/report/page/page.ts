@@ -30,7 +30,7 @@ export function page(recording: Recording, tooLarge: number | null = null): stri
     { id: 'timeline', name: 'The run over time', content: timeline(recording, lit) },
     { id: 'apart', name: 'Who reached whom', content: apart(recording) },
     { id: 'load', name: 'Throughput and latency', content: plots(recording) },
-    { id: 'moments', name: 'Close looks', content: spaceTime(recording, lit) },
+    { id: 'moments', name: 'Messages', content: spaceTime(recording, lit) },
     { id: 'lab', name: recording.lab === null ? 'What was typed' : 'The lab', content: lesson(recording) },
     { id: 'facts', name: 'Details', content: facts(recording) },
   ].filter(({ content }) => content !== NOTHING)

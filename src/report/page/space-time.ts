@@ -23,9 +23,9 @@ export function spaceTime(recording: Recording, lit: Lit): Html {
   const { closeUps, windowsLeft, violationWindowsLeft } = recording
   if (closeUps.length === 0) return NOTHING
   const strokes = strokesOf(totals(closeUps))
-  return html`<section id="moments" aria-labelledby="moments-title"><h2 id="moments-title">Close looks</h2>
+  return html`<section id="moments" aria-labelledby="moments-title"><h2 id="moments-title">Messages around faults and elections</h2>
 <p class="note">Around faults, elections and contradictions: who sent what to whom. A line runs from when a message left to when it arrived; one that ends in a cross was dropped. Choose a message, or type its name, to see what was before it, after it, and neither.</p>
-<ul class="legend" aria-label="Legend of the close looks">${operationSwatches()}</ul>
+<ul class="legend" aria-label="Legend of the messages">${operationSwatches()}</ul>
 ${closeUps.map((closeUp, i) => oneWindow(recording, closeUp, lit, strokes, i))}
 ${windowsLeft > 0 ? html`<p class="note">Not shown: ${plural(windowsLeft, 'more moment')}${violationWindowsLeft > 0 ? `, ${violationWindowsLeft} of them of a violation` : ''}.</p>` : NOTHING}
 </section>`

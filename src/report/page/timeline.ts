@@ -43,11 +43,11 @@ ${missing([
   [
     overview.changesLeft,
     'change of health or of a node',
-    '; where they came too thick, each state stands once, for as long as it held there in all',
+    '; where changes were fast, each state is drawn once, with its total time',
     'changes of health and of nodes',
   ],
 ])}
-${clients.some(({ single }) => single === null) ? html`<p class="note">Where a client asked more than one by one can be drawn, its operations run together into bands; the close looks below show them singly.</p>` : NOTHING}
+${clients.some(({ single }) => single === null) ? html`<p class="note">Many operations close together are drawn as one band. The diagrams of messages below show them one by one.</p>` : NOTHING}
 ${resets(recording)}
 ${story.drawn ? NOTHING : html`<p class="note">This run did not record what its nodes were over time.</p>`}
 ${faultList(story)}

@@ -51,7 +51,7 @@ describe('bad input', () => {
     ['partition n1 n2 | n3 n4', 'column 24: n5 is in no group. Did you mean partition n1 n2 | n3 n4 | rest?'],
     ['partition n1 | n2', 'column 18: n3, n4, n5 are in no group. Did you mean partition n1 | n2 | rest?'],
     ['partition n1 n2', 'column 16: a partition needs two groups or more. Did you mean partition n1 n2 | rest?'],
-    ['partition n1 -> rest', 'column 14: groups are parted by |'],
+    ['partition n1 -> rest', 'column 14: groups are separated by |'],
     ['partition halvs', 'column 11: unknown node or set "halvs". Did you mean halves?'],
     ['cut n1', 'column 7: | or -> is missing: cut A | B, or cut A -> B'],
     ['cut n1 | n1', 'column 10: n1 is in two groups'],

@@ -125,7 +125,7 @@ describe('commands on the cluster', () => {
         '  this node becomes the primary',
         '  as=       the client that asks: c0, c1 …',
         '  via=      only this node is asked, also if it names another one that could answer',
-        '  timeout=  how long to try; 3s if not said',
+        '  timeout=  how long to try; 3s by default',
         'for example',
         '  promote n2',
         '  promote backup',

@@ -48,3 +48,9 @@ test.each<[string, boolean, readonly string[], readonly string[]]>([
 ])('a lab that compares %s: %s', (_, ok, expected, actual) => {
   expect(matchToday(expected, actual).ok).toBe(ok)
 })
+
+test('an answer in plainer words matches what a lab expected before', () => {
+  const expected = ['ok bent the clock of n1; undo: *']
+  expect(matchToday(expected, ['ok changed the clock of n1; undo: clock n1 ok']).ok).toBe(true)
+  expect(matchToday(expected, ['ok changed the clock of n2; undo: clock n2 ok']).ok).toBe(false)
+})

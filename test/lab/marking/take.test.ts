@@ -143,7 +143,7 @@ describe('what a student may not say', () => {
     ['save ../../key.md force', 'it writes a file'],
     ['quit', 'the lab ends by itself'],
     ['let first = n1', '$first is named by the lab'],
-    ['expect not linearizable', 'that a promise is broken only the lab itself may expect'],
+    ['expect not linearizable', 'a solution may not expect a check to fail'],
     ['at 1s expect not nothing-lost', 'only the lab itself may expect'],
   ])('%s', (line, why) => {
     const { refused } = take(KEY, both(['> kill n1', `> ${line}`], ['> status']))

@@ -105,7 +105,7 @@ describe('ring K, on real nodes', () => {
     expect(shown).toContainEqual(expect.stringMatching(/^ +its hint .*(eggs|milk|tea)$/))
     expect(homesOf(port, key)).toEqual({ homes: ['n1', 'n2', 'n3'], fallbacks: [after[0]] })
     expect(await lines(port, 'hints')).toContainEqual(
-      expect.stringMatching(new RegExp(`^${after[0]} +n2 +1 +${after[0]} takes n2 to be down$`)),
+      expect.stringMatching(new RegExp(`^${after[0]} +n2 +1 +${after[0]} thinks n2 is down$`)),
     )
     const subject = (name: string) => keySubjects.find((one) => one.name === name)?.read(port, key)
     expect(await subject('siblings')).toBe(3)

@@ -128,7 +128,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
       state: 'degraded',
       uncertain: false,
       spare: 1,
-      why: `${lacking} of 64 partitions lack homes; can lose 1 more`,
+      why: `${lacking} of 64 partitions lack copies; can lose 1 more`,
     })
   })
 
@@ -225,7 +225,7 @@ describe('other settings', () => {
     expect(predict(view({ nodes: 2, histories }))).toMatchObject({
       state: 'degraded',
       spare: 0,
-      why: '64 of 64 partitions lack homes; can lose no more',
+      why: '64 of 64 partitions lack copies; can lose no more',
     })
   })
 

@@ -109,7 +109,7 @@ describe('what is not whole', () => {
   it.each<[string, (cluster: FakeCluster) => void, object]>([
     ['nothing', () => {}, { kind: 'none' }],
     ['nobody speaks', (c) => each(c, () => ({ statusAgeMs: 9_000 })), { kind: 'unclear', why: 'no node says what it sees' }],
-    ['a stand-in is in use', (c) => Object.assign(c.node('n1'), { down: ['n3'] }), { kind: 'degraded', why: 'stand-ins for n3' }],
+    ['a stand-in is in use', (c) => Object.assign(c.node('n1'), { down: ['n3'] }), { kind: 'degraded', why: 'nodes stand in for n3' }],
     ['one hint', (c) => Object.assign(c.node('n1').hints, { n2: 1 }), { kind: 'degraded', why: '1 hint waits for n2' }],
     [
       'hints of several',
@@ -135,7 +135,7 @@ describe('what is not whole', () => {
         Object.assign(c.node('n4'), { incoming: 3, uncounted: 2 })
         c.node('n1').down = ['n3']
       },
-      { kind: 'degraded', why: 'stand-ins for n3; reads do not count n4' },
+      { kind: 'degraded', why: 'nodes stand in for n3; reads do not count n4' },
     ],
     // It left: nobody stands in for it.
     [
@@ -152,19 +152,19 @@ describe('what is not whole', () => {
     const told = () => summarize(cluster.nodes()).concern
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = ['n1', 'n2']
-    expect(told()).toEqual({ kind: 'degraded', why: 'stand-ins for each other' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for each other' })
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = []
-    expect(told()).toEqual({ kind: 'degraded', why: 'stand-ins for n3 n4 n5' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for n3 n4 n5' })
   })
 
   it('one that is cut off is named, and not those whom it misses', () => {
     const cluster = new FakeCluster(5)
     const told = () => summarize(cluster.nodes()).concern
     cluster.node('n2').down = ['n3', 'n5']
-    expect(told()).toEqual({ kind: 'degraded', why: 'stand-ins for n2' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for n2' })
     cluster.node('n2').down = ['n1', 'n3', 'n4', 'n5']
     for (const id of ['n1', 'n3', 'n4', 'n5']) cluster.node(id).down = ['n2']
-    expect(told()).toEqual({ kind: 'degraded', why: 'stand-ins for n2' })
+    expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for n2' })
   })
 
   it('a version alone counts as no sibling', () => {
@@ -225,7 +225,7 @@ describe('what is not whole', () => {
   it('ten words at most, however many are away', () => {
     const cluster = new FakeCluster(30)
     for (const id of ['n1', 'n2']) cluster.node(id).down = cluster.all.slice(2, 20).map(({ id: away }) => away)
-    expect(summarize(cluster.nodes()).concern).toEqual({ kind: 'degraded', why: 'stand-ins for n3 n4 and 16 more' })
+    expect(summarize(cluster.nodes()).concern).toEqual({ kind: 'degraded', why: 'nodes stand in for n3 n4 and 16 more' })
     for (const id of ['n1', 'n2']) cluster.node(id).down = []
     for (const { id } of cluster.all) cluster.node('n1').hints[id] = 7
     const { concern } = summarize(cluster.nodes())

@@ -63,7 +63,7 @@ describe('rules', () => {
     ],
     ['homes are different nodes', [view('n1', { doubled: 2 })], 'n1 lists a node twice among the homes of 2 partitions'],
     ['a node keeps hints only for others', [view('n1', { hints: { n1: 1 } })], 'n1 keeps 1 hint for itself'],
-    ['a node keeps hints only for others', [view('n1', { down: ['n1'] })], 'n1 takes itself to be down'],
+    ['a node keeps hints only for others', [view('n1', { down: ['n1'] })], 'n1 thinks that it is down itself'],
     ['counters never go back', [view('n1', { repairs: {} })], 'n1 counted 2 repairs by hint, and now 0'],
     ['counters never go back', [view('n1', { life: 0 })], 'n1 went back from life 1 to life 0'],
   ] as const)('%s: alone is red, and stays so', (name, nodes, why) => {

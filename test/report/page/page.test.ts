@@ -157,7 +157,7 @@ describe('a run under load', () => {
     )
     const text = await pageOfRun(runFolder({ events: [started()], history: history.flat() }), 300_000)
     expect(Buffer.byteLength(text)).toBeLessThan(300_000)
-    expect(text).toContain('its operations run together into bands')
+    expect(text).toContain('are drawn as one band')
   })
 
   it('what would be too large is drawn with less, never with less of the violation', async () => {

@@ -12,7 +12,7 @@ import { quote, type Token } from '../tokens.ts'
 export const OPTIONS: readonly OptionSpec[] = [
   { name: 'as', kind: 'client', help: 'the client that asks: c0, c1 …' },
   { name: 'via', kind: 'node', help: 'only this node is asked, also if it names another one that could answer' },
-  { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'how long to try; 3s if not said' },
+  { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'how long to try; 3s by default' },
 ]
 
 /** Names among the words are the mode's own; and an operation that is several asks no single node. */

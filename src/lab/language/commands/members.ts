@@ -16,7 +16,7 @@ export const memberCommands: readonly CoreCommand[] = [
     help: 'starts a node and brings it into the cluster; seed= tells it of the others',
     examples: ['join n6', 'join n6 seed=n1'],
     args: [{ name: 'N', kind: 'word' }],
-    options: [{ name: 'seed', kind: 'node', help: 'the node it asks first; the first live one if not said' }],
+    options: [{ name: 'seed', kind: 'node', help: 'the node it asks first; the first live one by default' }],
     parse: (cursor) => ({ name: 'join', node: newcomer(cursor), seed: cursor.nodeOption('seed') ?? null, standby: false }),
   },
   {
@@ -27,7 +27,7 @@ export const memberCommands: readonly CoreCommand[] = [
     examples: ['leave n2', 'leave n2 via=n3'],
     args: [{ name: 'S', kind: 'nodes' }],
     options: [
-      { name: 'via', kind: 'node', help: 'the node that is asked to see to it; the one that leaves if not said, or another if it is down' },
+      { name: 'via', kind: 'node', help: 'the node that is asked to see to it; the one that leaves by default, or another if it is down' },
     ],
     parse: (cursor) => ({ name: 'leave', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
   },
@@ -38,7 +38,7 @@ export const memberCommands: readonly CoreCommand[] = [
     help: 'takes a node out at once, dead or alive, without its data: what no other node has is lost',
     examples: ['remove n2', 'remove n2 via=n3'],
     args: [{ name: 'S', kind: 'nodes' }],
-    options: [{ name: 'via', kind: 'node', help: 'the node that is told; the first live one if not said' }],
+    options: [{ name: 'via', kind: 'node', help: 'the node that is told; the first live one by default' }],
     parse: (cursor) => ({ name: 'remove', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
   },
   {

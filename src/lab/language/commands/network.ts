@@ -98,7 +98,7 @@ function shape(cursor: Cursor): PartitionShape {
   const groups = [cursor.group()]
   while (!cursor.atEnd) {
     const bar = cursor.next('|')
-    if (bar.kind !== 'operator' || bar.text !== '|') reject('groups are parted by |', bar.start + 1)
+    if (bar.kind !== 'operator' || bar.text !== '|') reject('groups are separated by |', bar.start + 1)
     groups.push(cursor.group())
   }
   if (groups.length < 2) reject('a partition needs two groups or more', cursor.column, `partition ${groups[0]?.text ?? 'n1'} | rest`)

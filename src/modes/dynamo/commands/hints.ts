@@ -16,11 +16,11 @@ export async function showHints(port: ClusterPort): Promise<ModeAnswer> {
         id,
         home,
         grouped(count),
-        status.down.includes(home) ? `${id} takes ${home} to be down` : `${home} answers ${id}: on their way`,
+        status.down.includes(home) ? `${id} thinks ${home} is down` : `${home} answers ${id}: on their way`,
       ]),
   )
   const total = seen.reduce((sum, { status }) => sum + hintsOf(status), 0)
   const asleep = silent.length === 0 ? '' : `; ${silent.join(' ')} cannot be asked`
   if (rows.length === 0) return { ok: true, lines: [`no hints wait${asleep}`] }
-  return { ok: true, lines: [...columns(['keeps', 'for', 'hints', ''], rows), `${plural(total, 'hint')} wait${asleep}`] }
+  return { ok: true, lines: [...columns(['keeps', 'for', 'hints', ''], rows), `${plural(total, 'hint')} ${total === 1 ? 'waits' : 'wait'}${asleep}`] }
 }

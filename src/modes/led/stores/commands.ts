@@ -2,7 +2,7 @@
 import type { DataCommandSpec, DataOptionSpec } from '../../mode.ts'
 import { operationsOf } from './operations.ts'
 
-const LEASE = { kind: 'for', fallback: '10s', help: 'how long the lease lasts; 10s if not said' } as const
+const LEASE = { kind: 'for', fallback: '10s', help: 'how long the lease lasts; 10s by default' } as const
 
 export const dataCommands: readonly DataCommandSpec[] = [
   {
@@ -33,7 +33,7 @@ export const dataCommands: readonly DataCommandSpec[] = [
     usage: ['take K [for=T]'],
     help: 'takes the job that waits longest, with a receipt; it comes back if it is not done in time. none if no job is free',
     examples: ['take jobs', 'take jobs for=5s as=c1'],
-    value: { kind: 'for', fallback: '10s', help: 'how long nobody else gets the job; 10s if not said' },
+    value: { kind: 'for', fallback: '10s', help: 'how long nobody else gets the job; 10s by default' },
   },
   {
     name: 'done',
