@@ -87,6 +87,20 @@ export function keptBy(homes: readonly EndpointId[]): Arrival {
   return { sources: homes, merged: NOBODY, inPlace: homes }
 }
 
+/**
+ * All that `id` is no home of, for a node that has skipped a map. Say n1 and n2 leave at the same time. A partition goes from n1 to n2 by the map
+ * without n1, and on to n3 by the map without both. n3 asks n2, which heard of its own leave first and so never was a home. If n2 did not say
+ * that n1 has it, n3 would take nothing for all there is.
+ */
+export function keptElsewhere(id: EndpointId, ring: WholeRing): Arrivals {
+  const found = new Map<string, Arrival>()
+  for (let partition = 0; partition < ring.partitions; partition++) {
+    const sources = ring.homes(partition)
+    if (!sources.includes(id)) found.set(ring.nameOf(partition), { sources, merged: NOBODY, inPlace: [] })
+  }
+  return found
+}
+
 /** What is not whole at a node whose disk is gone: everything, also what it was a home of before. Its homes have it. */
 export function arrivalsAfterLoss(id: EndpointId, ring: WholeRing): Arrivals {
   const found = new Map<string, Arrival>()

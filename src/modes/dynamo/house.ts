@@ -86,7 +86,9 @@ export interface Membership {
   /** All changes that this node knows. */
   readonly history: readonly Change[]
   /** Calls back after every change of the map, before its record is written. */
-  onChange(run: (before: WholeRing, now: WholeRing) => void): void
+  onChange(run: MapListener): void
+  /** Whether this node remembers that it kept the key by an earlier map. */
+  wasHome(key: string): boolean
   /** Compares maps with this node at once: it seems to have another. */
   compare(peer: EndpointId): void
   /** Writes the map and what is arriving as one record; its position in the log. */
@@ -191,3 +193,6 @@ export interface Admission {
   /** How many items of background work may be done now, of those wanted; 0: come back later. */
   admit(wanted: number): number
 }
+
+/** `skipped`: others may have gone by a map that this node never had, and by which it was a home. */
+export type MapListener = (before: WholeRing, now: WholeRing, skipped: boolean) => void

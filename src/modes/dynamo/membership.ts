@@ -5,14 +5,17 @@
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Departure } from '../mode.ts'
 import { Gossip } from './gossip.ts'
-import type { House, Membership, StoredRecord } from './house.ts'
+import type { House, MapListener, Membership, StoredRecord } from './house.ts'
 import { serveChanges } from './map-changes.ts'
 import { foundersOf, MOST_CHANGES, nextTime, readChanges, union } from './map-history.ts'
 import type { Thing } from './needed.ts'
 import type { Part } from './parts.ts'
 import { buildRing, type WholeRing } from './ring/build.ts'
-import { digestOf, membersOf, removedFrom } from './ring/history.ts'
+import { digestOf, isOneStep, membersOf, removedFrom } from './ring/history.ts'
 import type { Change } from './ring/ring.ts'
+
+/** Keys have moved on long before so many changes follow. To forget a map is safe: the node then counts in fewer reads. */
+const EARLIER_MAPS = 4
 
 export function createMembership(house: House, founders: readonly EndpointId[]): Membership & Part {
   const map = new NodeMap(house, founders)
@@ -25,10 +28,12 @@ export function createMembership(house: House, founders: readonly EndpointId[]):
 /** What gossip and the requests that change the map work on. */
 export class NodeMap implements Membership, Part {
   readonly #house: House
-  readonly #listeners: ((before: WholeRing, now: WholeRing) => void)[] = []
+  readonly #listeners: MapListener[] = []
   readonly #starts: (() => void)[] = []
   #history: readonly Change[]
   #ring: WholeRing | null = null
+  /** The last ones of this life. */
+  #earlier: readonly WholeRing[] = []
   #digest: string | null = null
   #peers: readonly EndpointId[] | null = null
   #removed: ReadonlySet<EndpointId> | null = null
@@ -99,6 +104,10 @@ export class NodeMap implements Membership, Part {
     return this.departureOf()
   }
 
+  wasHome(key: string): boolean {
+    return this.#earlier.some((ring) => ring.homes(ring.partitionOf(key)).includes(this.#house.id))
+  }
+
   isRemoved(node: EndpointId): boolean {
     this.#removed ??= removedFrom(this.#history)
     return this.#removed.has(node)
@@ -109,7 +118,7 @@ export class NodeMap implements Membership, Part {
     return this.#emptied
   }
 
-  onChange(run: (before: WholeRing, now: WholeRing) => void): void {
+  onChange(run: MapListener): void {
     this.#listeners.push(run)
   }
 
@@ -153,11 +162,13 @@ export class NodeMap implements Membership, Part {
     if (history.length === this.#history.length) return true
     const before = this.ring
     const removals = this.#removals
+    const skipped = !isOneStep(this.#history, history) && this.#history.some(({ node }) => node === this.#house.id)
     this.#become(history)
     const now = this.ring
+    this.#earlier = this.#removals > removals ? [] : [...this.#earlier, before].slice(-EARLIER_MAPS)
     // Recorded before the map is: whoever knows that it was removed has nothing left.
     if (this.#removals > removals) this.#forgetAll()
-    for (const run of this.#listeners) run(before, now)
+    for (const run of this.#listeners) run(before, now, skipped)
     this.persist()
     this.#house.count('map-changes')
     this.#house.emit('map', { members: now.members, digest: now.digest })

@@ -110,6 +110,8 @@ export function keep(house: House, key: string, copy: Copy, home: EndpointId | n
 /** What this node answers to a read: its own copy and what it keeps for others. */
 export function readHere(house: House, key: string): Reading {
   const { membership, transfers } = house
+  // It is a home by a map that it has not heard of, or has lost: that it has nothing says nothing.
+  if (!isHome(house, key) && !membership.wasHome(key)) return readElsewhere(house, key)
   const partition = membership.ring.partitionOf(key)
   const arriving = transfers.arriving(partition)?.slice(0, MOST_SOURCES) ?? null
   const [counts, countsIfSloppy] = [transfers.countsUpTo(partition), transfers.countsIfSloppy(partition)]

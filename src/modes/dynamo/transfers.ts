@@ -12,6 +12,7 @@ import {
   hasMetOne,
   hasNothing,
   keptBy,
+  keptElsewhere,
   missing,
   readArrivals,
   showArrivals,
@@ -81,10 +82,11 @@ export class PartitionTransfers implements Transfers, Part {
       this.#incoming.begin(arrivalsAfterLoss(id, membership.ring))
       membership.persist()
     }
-    membership.onChange((before, now) => {
+    membership.onChange((before, now, skipped) => {
       // It has lost the map as well, and hears from others what it is a home of: who kept that by the old map may be long rid of it.
       const isNews = lostDisk && hasNothing(id, before, this.#incoming.all)
-      this.#incoming.begin(isNews ? arrivalsAfterLoss(id, now) : arrivalsAfter(id, before, now, this.#notWhole()))
+      const notWhole = new Map([...(skipped ? keptElsewhere(id, before) : []), ...this.#notWhole()])
+      this.#incoming.begin(isNews ? arrivalsAfterLoss(id, now) : arrivalsAfter(id, before, now, notWhole))
       this.#handedOver.clear()
       this.#confirmed.clear()
       this.#sessions.forgetFailures()

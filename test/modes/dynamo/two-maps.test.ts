@@ -73,6 +73,48 @@ describe('by an older map', () => {
   })
 })
 
+describe('a node that never had a key does not vouch that there is none', () => {
+  const settings = { n: '1', r: '1', w: '1', quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off' }
+  const missedAt = (cluster: DynamoCluster, node: string): readonly string[] =>
+    KEYS.filter((key) => {
+      const answer = cluster.get(node, key)
+      return answer?.type === 'done' && values(answer).length === 0
+    })
+
+  it('where it was a home by a map that it skipped', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings })
+    for (const key of KEYS) cluster.put('n1', key, 'v')
+    // n1 answers no question about what it keeps, and hands nothing over.
+    cluster.fate = ({ message, from }) => (from === 'n1' && message.type.startsWith('sync') ? 'drop' : 'deliver')
+    cluster.partition(['n2'], ['n1', 'n3'])
+    for (const node of ['n1', 'n2']) cluster.send(node, { type: 'leave', node })
+    cluster.eventually('n3 has heard of n1 alone', () => cluster.status('n3').members.join() === 'n2,n3')
+    cluster.heal()
+    cluster.eventually('n3 has heard of both', () => cluster.status('n3').members.join() === 'n3')
+    cluster.run(1_500)
+    expect(missedAt(cluster, 'n3')).toEqual([])
+    cluster.fate = () => 'deliver'
+    cluster.eventually('n3 has all', () => cluster.status('n3').keys === KEYS.length && cluster.status('n3').incoming === 0)
+  })
+
+  it('where it is a home by a map that it has not heard of', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings })
+    for (const key of KEYS) cluster.put('n1', key, 'v')
+    cluster.fate = ({ message }) => (MAPS.includes(message.type) ? 'drop' : 'deliver')
+    cluster.send('n1', { type: 'leave', node: 'n1' })
+    cluster.run(100)
+    const key = KEYS.find((one) => cluster.peek('n1', one).value !== null)
+    const counts: unknown[] = []
+    cluster.fate = ({ message }) => {
+      if (message.type === 'copy' && 'counts' in message) counts.push(message.counts)
+      return 'drop'
+    }
+    for (const node of ['n1', 'n2']) cluster.inject(node, 'n3', { type: 'read', key, asHome: false, map: null, id: 'n3.9.1' })
+    cluster.run(10)
+    expect(counts).toEqual([1, 0])
+  })
+})
+
 describe('while not all have heard of a newcomer', () => {
   const settings = { quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off' }
 

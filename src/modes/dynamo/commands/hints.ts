@@ -22,5 +22,8 @@ export async function showHints(port: ClusterPort): Promise<ModeAnswer> {
   const total = seen.reduce((sum, { status }) => sum + hintsOf(status), 0)
   const asleep = silent.length === 0 ? '' : `; ${silent.join(' ')} cannot be asked`
   if (rows.length === 0) return { ok: true, lines: [`no hints wait${asleep}`] }
-  return { ok: true, lines: [...columns(['keeps', 'for', 'hints', ''], rows), `${plural(total, 'hint')} ${total === 1 ? 'waits' : 'wait'}${asleep}`] }
+  return {
+    ok: true,
+    lines: [...columns(['keeps', 'for', 'hints', ''], rows), `${plural(total, 'hint')} ${total === 1 ? 'waits' : 'wait'}${asleep}`],
+  }
 }

@@ -53,6 +53,12 @@ export function lastToLeave(history: readonly Change[]): EndpointId | null {
   return inOrder(history).findLast(({ kind, node, by }) => kind === 'leave' && by === node)?.node ?? null
 }
 
+/** Whether nobody can have had a map between these two: one change came, and it was made after all the others. */
+export function isOneStep(before: readonly Change[], now: readonly Change[]): boolean {
+  const latest = (history: readonly Change[]): number => history.reduce((most, { at }) => Math.max(most, at), 0)
+  return now.length === before.length + 1 && latest(now) > latest(before)
+}
+
 /** Equal for equal sets of changes. */
 export function digestOf(history: readonly Change[]): string {
   return fingerprint(inOrder(history).map(nameOf).join('\n'))
