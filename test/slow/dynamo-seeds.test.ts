@@ -8,6 +8,15 @@ describe('the shipped Dynamo', () => {
   test('the same seed gives the same trace, byte for byte', () => {
     expect(simulate({ mode: dynamo, seed: 12 })).toEqual(simulate({ mode: dynamo, seed: 12 }))
   })
+
+  test.each([
+    [540_293_831, 'a node was a home by a map that it skipped'],
+    [540_295_089, 'a node without a map was asked in the place of another'],
+    [540_301_065, 'a wiped node named a former home that had handed over'],
+    [41_004_172, 'the only home was wiped while a leaver still had the key'],
+  ])('strict reads are fresh under seed %i, where %s', (seed) => {
+    expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()
+  })
 })
 
 describe('known-bad variants are caught soon; test/slow/mutants.test.ts has all of them', () => {

@@ -101,12 +101,14 @@ export function keptElsewhere(id: EndpointId, ring: WholeRing): Arrivals {
   return found
 }
 
-/** What is not whole at a node whose disk is gone: everything, also what it was a home of before. Its homes have it. */
-export function arrivalsAfterLoss(id: EndpointId, ring: WholeRing): Arrivals {
+/** What is not whole at a node whose disk is gone: everything, also what it was a home of before. Its homes have it, and perhaps those by `earlier` maps. */
+export function arrivalsAfterLoss(id: EndpointId, ring: WholeRing, earlier: readonly WholeRing[] = []): Arrivals {
   const found = new Map<string, Arrival>()
   for (let partition = 0; partition < ring.partitions; partition++) {
-    const sources = ring.homes(partition).filter((node) => node !== id)
-    if (sources.length > 0) found.set(ring.nameOf(partition), keptBy(sources))
+    const homes = ring.homes(partition).filter((node) => node !== id)
+    const former = earlier.flatMap((old) => overlapping(old, ring, partition).flatMap((part) => old.homes(part)))
+    const sources = [...new Set([...former, ...homes])].filter((node) => node !== id)
+    if (sources.length > 0) found.set(ring.nameOf(partition), { ...keptBy(homes), sources })
   }
   return found
 }

@@ -89,6 +89,8 @@ export interface Membership {
   onChange(run: MapListener): void
   /** Whether this node remembers that it kept the key by an earlier map. */
   wasHome(key: string): boolean
+  /** The maps before the last few changes, whether this node had them or not. Built anew each time. */
+  ringsBefore(): readonly WholeRing[]
   /** Compares maps with this node at once: it seems to have another. */
   compare(peer: EndpointId): void
   /** Writes the map and what is arriving as one record; its position in the log. */
@@ -173,6 +175,8 @@ export interface Transfers {
   countsInWritesUpTo(partition: number): number
   /** Whether it counts towards a sloppy read that finds nobody better. */
   countsIfSloppy(partition: number): boolean
+  /** Under the map of now its homes have confirmed it, and it was dropped here. */
+  hasHandedOver(partition: number): boolean
   /** False after the loss of the disk, until somebody who kept its own confirms the map: the founders' may be long out of date. */
   readonly isMapConfirmed: boolean
   /** In how many partitions it does not count yet, in a read or a strict write as the settings have it. */

@@ -14,7 +14,7 @@ import { buildRing, type WholeRing } from './ring/build.ts'
 import { digestOf, isOneStep, membersOf, removedFrom } from './ring/history.ts'
 import type { Change } from './ring/ring.ts'
 
-/** Keys have moved on long before so many changes follow. To forget a map is safe: the node then counts in fewer reads. */
+/** Keys have moved on long before so many changes follow. */
 const EARLIER_MAPS = 4
 
 export function createMembership(house: House, founders: readonly EndpointId[]): Membership & Part {
@@ -106,6 +106,11 @@ export class NodeMap implements Membership, Part {
 
   wasHome(key: string): boolean {
     return this.#earlier.some((ring) => ring.homes(ring.partitionOf(key)).includes(this.#house.id))
+  }
+
+  ringsBefore(): readonly WholeRing[] {
+    const changes = this.#history.flatMap(({ at }, place) => (at > 0 ? [place] : []))
+    return changes.slice(-EARLIER_MAPS).map((place) => this.#ringOf(this.#history.slice(0, place)))
   }
 
   isRemoved(node: EndpointId): boolean {

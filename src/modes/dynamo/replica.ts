@@ -110,9 +110,10 @@ export function keep(house: House, key: string, copy: Copy, home: EndpointId | n
 /** What this node answers to a read: its own copy and what it keeps for others. */
 export function readHere(house: House, key: string): Reading {
   const { membership, transfers } = house
-  // It is a home by a map that it has not heard of, or has lost: that it has nothing says nothing.
-  if (!isHome(house, key) && !membership.wasHome(key)) return readElsewhere(house, key)
   const partition = membership.ring.partitionOf(key)
+  // Others may name it by a map that it has not heard of, or by one that is over. That it has nothing then proves nothing.
+  const keeps = isHome(house, key) || (membership.wasHome(key) && !transfers.hasHandedOver(partition))
+  if (!keeps) return readElsewhere(house, key)
   const arriving = transfers.arriving(partition)?.slice(0, MOST_SOURCES) ?? null
   const [counts, countsIfSloppy] = [transfers.countsUpTo(partition), transfers.countsIfSloppy(partition)]
   return { copy: copyHere(house, key), arriving, counts, countsIfSloppy }

@@ -23,6 +23,7 @@ import { fitting, type Item } from './items.ts'
 import { serveNodes } from './nodes-only.ts'
 import { PartitionNames } from './partition-names.ts'
 import type { Part } from './parts.ts'
+import type { WholeRing } from './ring/build.ts'
 import type { SessionGoal } from './sync-session.ts'
 import { TransferSessions } from './transfer-sessions.ts'
 
@@ -86,13 +87,23 @@ export class PartitionTransfers implements Transfers, Part {
       // It has lost the map as well, and hears from others what it is a home of: who kept that by the old map may be long rid of it.
       const isNews = lostDisk && hasNothing(id, before, this.#incoming.all)
       const notWhole = new Map([...(skipped ? keptElsewhere(id, before) : []), ...this.#notWhole()])
-      this.#incoming.begin(isNews ? arrivalsAfterLoss(id, now) : arrivalsAfter(id, before, now, notWhole))
+      this.#incoming.begin(isNews ? arrivalsAfterLoss(id, now, this.#ringsToSearch()) : arrivalsAfter(id, before, now, notWhole))
       this.#handedOver.clear()
       this.#confirmed.clear()
       this.#sessions.forgetFailures()
       this.#soon()
     })
     this.#wait()
+  }
+
+  /** A write of W = 1 may be with a former home alone, which still hands it over. Of any other write a home beside this one knows. */
+  #ringsToSearch(): readonly WholeRing[] {
+    const { options, membership } = this.#house
+    return options.quorum === 'strict' && options.w === 1 ? membership.ringsBefore() : []
+  }
+
+  hasHandedOver(partition: number): boolean {
+    return this.#handedOver.has(this.#house.membership.ring.nameOf(partition))
   }
 
   arriving(partition: number): readonly EndpointId[] | null {

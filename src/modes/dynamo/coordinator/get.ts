@@ -77,7 +77,9 @@ class GetRun {
         return
       }
       this.#former.heard(target.node, reply.other)
-      this.#heard(target, slot, reply, sources)
+      // Whom it names by an older map may have missed all writes since.
+      const isBehind = reply.other !== null && reply.other.changes < this.#house.membership.history.length
+      this.#heard(target, slot, isBehind ? { ...reply, arriving: null } : reply, sources)
     })
   }
 
