@@ -92,10 +92,13 @@ async function shippedLabs() {
   )
 }
 
-const slowTests = () => step('slow tests', vitest('slow', ['--config', 'test/slow/vitest.config.ts']))
+const SLOW = ['--config', 'test/slow/vitest.config.ts']
+const slowTests = () => step('slow tests', vitest('slow', [...SLOW, '--exclude', '**/*soak.test.ts']))
+/** They take twenty minutes on any machine, so they follow the labs, which end long before the slow tests do. */
+const soaks = () => step('soaks', vitest('soaks', [...SLOW, 'soak.test.ts']))
 
 // Real clusters mostly wait, and the simulator never does.
-await Promise.all([simulator(), shippedLabs(), full && slowTests()])
+await Promise.all([simulator(), shippedLabs().then(() => full && soaks()), full && slowTests()])
 
 rmSync(scratch, { recursive: true, force: true })
 console.log(`\n${full ? 'full' : 'short'} round in ${((Date.now() - started) / 1000).toFixed(0)} s`)
