@@ -146,8 +146,8 @@ const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string 
   'entries-overwritten': (node, { from, count, byTerm, leader, write, writes }) =>
     write === undefined
       ? `${node} deleted ${plural(count)} from ${from} on, never committed: the leader of term ${byTerm} has others there`
-      : `${node} deleted ${quoted(write, writes)}: not committed, and leader ${leader} has other entries there`,
-  'committed-late': (node, { write, writes }) => `${node} committed ${quoted(write, writes)} as the leader: on a majority of disks`,
+      : `${node} deleted ${quoted(write, writes)}: not committed, and leader ${leader} lacks it`,
+  'committed-late': (node, { write, writes }) => `${node} committed ${quoted(write, writes)}: a majority has it on disk`,
   'session-expired': (node, { session, client }) => `${node} let session ${session} of ${client} expire`,
   'lost-disk': (node) => `${node} lost its disk: it neither votes nor counts until the others have taken it in anew`,
   'follower-lost-log': (node, { follower, had }) => `${node} sees that ${follower} lost its log: it had ${plural(had)}`,

@@ -14,13 +14,13 @@ const UNHEARD = ['cut n2>n1', 'cut n3>n1']
 
 test('one that is deleted is named, with the leader who has another', () => {
   expect(fates('partition n1 | n2 n3', ROMA, 'elect n2', 'heal')).toEqual([
-    'n1 deleted "put city Roma": not committed, and leader n2 has other entries there',
+    'n1 deleted "put city Roma": not committed, and leader n2 lacks it',
   ])
 })
 
 test('one that its leader commits late, or the next leader, is named with that leader', () => {
-  expect(fates(...UNHEARD, ROMA, 'wait 1s', 'heal')).toEqual(['n1 committed "put city Roma" as the leader: on a majority of disks'])
-  expect(fates(...UNHEARD, ROMA, 'kill n1', 'elect n2')).toEqual(['n2 committed "put city Roma" as the leader: on a majority of disks'])
+  expect(fates(...UNHEARD, ROMA, 'wait 1s', 'heal')).toEqual(['n1 committed "put city Roma": a majority has it on disk'])
+  expect(fates(...UNHEARD, ROMA, 'kill n1', 'elect n2')).toEqual(['n2 committed "put city Roma": a majority has it on disk'])
 })
 
 test('one that was answered in time is no news, also after everybody restarted', () => {

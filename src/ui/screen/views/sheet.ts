@@ -33,6 +33,9 @@ const INSET_FROM_COLUMNS = 40
 /** Nothing keeps more rows than this, so nobody scrolls further. */
 const MOST_ROWS = 10_000
 
+/** The foot gives way to so many rows of the body: five servers and the names above them fit below a lesson on 24 rows. */
+const LEAST_BODY = 6
+
 export function sheetView({ digit, name, help, begins, sheet }: SheetSpec): BodyView {
   const inset = (area: Area): number => (area.columns >= INSET_FROM_COLUMNS ? 1 : 0)
   const draw = (scene: Scene, state: ViewState, area: Area, style: Style, need: number): Sheet =>
@@ -44,13 +47,13 @@ export function sheetView({ digit, name, help, begins, sheet }: SheetSpec): Body
     begins,
     extent(scene, state, area, style) {
       const { head, body, foot } = draw(scene, state, area, style, MOST_ROWS)
-      return Math.max(0, body.length - roomFor(head.length, foot.length, area.rows).body)
+      return Math.max(0, body.length - roomFor({ head, body, foot }, area.rows).body)
     },
     rows(scene, state, area, style) {
       if (area.rows <= 0 || area.columns <= 0) return []
       // A row more than is shown, so that it is known whether there is one.
       const drawn = draw(scene, state, area, style, state.scroll + area.rows + 1)
-      const room = roomFor(drawn.head.length, drawn.foot.length, area.rows)
+      const room = roomFor(drawn, area.rows)
       const scroll = Math.min(Math.max(0, state.scroll), Math.max(0, drawn.body.length - room.body))
       const first = begins === 'top' ? scroll : Math.max(0, drawn.body.length - room.body - scroll)
       const body = drawn.body.slice(first, first + room.body)
@@ -64,9 +67,9 @@ export function sheetView({ digit, name, help, begins, sheet }: SheetSpec): Body
 }
 
 /** The body keeps half of few rows; then the head, then the foot get what is left. */
-function roomFor(head: number, foot: number, rows: number): { readonly head: number; readonly body: number; readonly foot: number } {
-  const heads = Math.min(head, Math.max(0, Math.floor(rows / 2)))
-  const feet = Math.min(foot, Math.max(0, Math.floor((rows - heads) / 2)))
+function roomFor({ head, body, foot }: Sheet, rows: number): { readonly head: number; readonly body: number; readonly foot: number } {
+  const heads = Math.min(head.length, Math.max(0, Math.floor(rows / 2)))
+  const feet = Math.max(0, Math.min(foot.length, Math.floor((rows - heads) / 2), rows - heads - Math.min(body.length, LEAST_BODY)))
   return { head: heads, body: Math.max(0, rows - heads - feet), foot: feet }
 }
 

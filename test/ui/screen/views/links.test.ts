@@ -92,6 +92,11 @@ describe('links', () => {
     expect(rows[2]).not.toContain('…')
   })
 
+  it('shows five servers in the seven rows below a lesson, and the legend only where there is room', () => {
+    expect(drawn('links', raft(5), { columns: 80, rows: 7 }).at(-1)).toMatch(/^ n5 /)
+    expect(drawn('links', raft(5), { columns: 80, rows: 8 }).at(-1)).toContain('cut')
+  })
+
   it('says which links it knows the traffic of where there were more', () => {
     const links = Array.from({ length: 400 }, (_, i) => ['n1', `n${i + 2}`, 1, 0] as const)
     const title = (left: number) =>
