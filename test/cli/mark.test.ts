@@ -108,7 +108,7 @@ it('a handout is printed and nothing else', async () => {
 
 it.each([
   [[], 'whose solutions?'],
-  [['a.md', '--csv', '-'], '--key LAB.md says what'],
+  [['a.md', '--csv', '-'], '--key LAB.md names the'],
   [['a.md', '--key', 'k'], '--csv FILE says where'],
   [['a.md', '--blank', 'k'], '--blank KEY writes a handout'],
   [['a.md', '--key', 'k', '--csv', '-', '--seed-from', 'file'], "option '--seed-from <what>' argument 'file' is invalid"],
