@@ -144,7 +144,7 @@ describe('what a student may not say', () => {
     ['quit', 'the lab ends by itself'],
     ['let first = n1', '$first is named by the lab'],
     ['expect not linearizable', 'a solution may not expect a check to fail'],
-    ['at 1s expect not nothing-lost', 'only the lab itself may expect'],
+    ['at 1s expect not nothing-lost', 'may not expect a check to fail'],
   ])('%s', (line, why) => {
     const { refused } = take(KEY, both(['> kill n1', `> ${line}`], ['> status']))
     expect([...refused.keys()]).toEqual(['crash'])
