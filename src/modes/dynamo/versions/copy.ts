@@ -36,9 +36,25 @@ export function sameVersion(a: Version, b: Version): boolean {
 export function handed(set: Causality, read: readonly Dot[]): Causality {
   if (set.dots.length <= MOST_DOTS) return set
   const kept = set.dots.filter((dot) => read.some((other) => same(other, dot)))
-  const others = set.dots.filter((dot) => !kept.includes(dot)).sort((a, b) => b.n - a.n || byActor(a.actor, b.actor))
+  const others = newestFirst(set.dots).filter((dot) => !kept.includes(dot))
   kept.push(...others.slice(0, Math.max(0, MOST_DOTS - kept.length)))
   return { clock: set.clock, dots: kept.sort(byDot) }
+}
+
+/**
+ * The newest dot of each actor, then the second newest of each, and so on. Each actor counts for itself, so the numbers of two actors
+ * say nothing about age: n1:2 may be newer than n2:25.
+ */
+function newestFirst(dots: readonly Dot[]): readonly Dot[] {
+  const counted = new Map<string, number>()
+  const ranked = [...dots]
+    .sort((a, b) => b.n - a.n || byActor(a.actor, b.actor))
+    .map((dot) => {
+      const newer = counted.get(dot.actor) ?? 0
+      counted.set(dot.actor, newer + 1)
+      return { dot, newer }
+    })
+  return ranked.sort((a, b) => a.newer - b.newer).map(({ dot }) => dot)
 }
 
 /** What the client of this write would hold had it just been made: a write that is here already is not made again. */

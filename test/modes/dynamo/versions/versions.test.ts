@@ -198,3 +198,11 @@ test('a context carries at most eight dots beyond its clock, and those of all th
   const context = versioning.contextOf({ seen: scattered, versions })
   expect(context.dots).toEqual(scattered.dots.slice(0, 12))
 })
+
+test('a context that must forget keeps the newest event of each coordinator, whatever its number', () => {
+  const ofN2 = [7, 9, 11, 13, 15, 20, 25].map((n) => ({ actor: 'n2', n }))
+  const held: Causality = { clock: {}, dots: [{ actor: 'n1', n: 2 }, ...ofN2] }
+  const copy: Copy = { seen: { clock: { n1: 2, n2: 28 }, dots: [] }, versions: [] }
+  const { context } = make('dotted').write(copy, { context: held, value: 'v', op: 'c1.9', actor: 'n2', wallMs: 0 })
+  expect(context.dots).toEqual([{ actor: 'n1', n: 2 }, ...ofN2.slice(1), { actor: 'n2', n: 29 }])
+})
