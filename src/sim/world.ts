@@ -9,7 +9,7 @@ import type { Mode, NodeView, SettingSpec } from '../modes/mode.ts'
 import type { Arena } from './arena.ts'
 import { Chronicle } from './chronicle.ts'
 import { BentClock } from './clock.ts'
-import { messagesIn } from './datagram.ts'
+import { SentMessages } from './datagram.ts'
 import { Endpoint, type Surroundings } from './endpoint.ts'
 import type { Monitor, NodeTruth } from './monitor.ts'
 import { type Held, SimNetwork } from './network.ts'
@@ -55,6 +55,7 @@ export class World implements Surroundings, Arena {
   readonly #options: WorldOptions
   readonly #chronicle: Chronicle
   readonly #heap = new EventHeap()
+  readonly #sent = new SentMessages()
   readonly #random: Random
   readonly #endpoints = new Map<EndpointId, Endpoint>()
   readonly #statuses = new Map<EndpointId, unknown>()
@@ -239,7 +240,8 @@ export class World implements Surroundings, Arena {
   transmit(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
     this.stats.messages++
     this.#chronicle.note('send', from, bytes)
-    if (this.#isNode(from) && this.#isNode(to)) for (const message of messagesIn(bytes)) this.#options.monitor.leaving(from, to, message)
+    if (this.#isNode(from) && this.#isNode(to))
+      for (const message of this.#sent.completedBy(from, bytes)) this.#options.monitor.leaving(from, to, message)
     this.#carry(from, to, bytes)
   }
 

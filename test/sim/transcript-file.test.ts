@@ -45,6 +45,11 @@ describe('the command', () => {
     expect(played(good.replace('asked for votes', 'campaigns')).code).toBe(0)
   })
 
+  test('shows a message that is too large for one datagram', () => {
+    const { lines } = played(`cluster nodes=3\nelect n1\nwait 100ms\nmessages on\nput big ${'x'.repeat(20_000)}\n`)
+    expect(lines.join('\n')).toMatch(/^n1 > n2 {2}append .*entries=1$/m)
+  })
+
   test('names the first row that is wrong', () => {
     const { code, lines } = played(good.replace('became leader', 'becomes king'))
     expect(code).toBe(1)

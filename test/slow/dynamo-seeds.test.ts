@@ -17,6 +17,13 @@ describe('the shipped Dynamo', () => {
   ])('strict reads are fresh under seed %i, where %s', (seed) => {
     expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()
   })
+
+  test.each([
+    [854_232_737, 'a context had to forget events of two coordinators, and the only copy of a write was lost'],
+    [854_235_487, 'the only question that a home did not answer was too large for one datagram'],
+  ])('no rule breaks under seed %i, where %s', (seed) => {
+    expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()
+  })
 })
 
 describe('known-bad variants are caught soon; test/slow/mutants.test.ts has all of them', () => {

@@ -4,7 +4,7 @@ import { nodeIds } from '../../machine/ids.ts'
 import { MS, SECOND } from '../../machine/time.ts'
 import { parseDuration } from '../../machine/units.ts'
 import type { Mode } from '../../modes/mode.ts'
-import { messagesIn } from '../datagram.ts'
+import { SentMessages } from '../datagram.ts'
 import { type Deed, perform } from '../deeds.ts'
 import type { Endpoint } from '../endpoint.ts'
 import { CALM } from '../network.ts'
@@ -41,6 +41,7 @@ export class Stage {
   readonly #clients = new Set<EndpointId>()
   readonly #settings: Readonly<Record<string, string>>
   /** `n1>n2 append`, with `*` for any endpoint: so many of them get lost. */
+  readonly #sent = new SentMessages()
   readonly #lost = new Map<string, number>()
   #rows: string[] = []
   #showsMessages = false
@@ -211,7 +212,7 @@ export class Stage {
   /** Sees every datagram that leaves. */
   #loses(from: EndpointId, to: EndpointId, bytes: Uint8Array): boolean {
     if (this.#lost.size === 0 && !this.#showsMessages) return false
-    const messages = messagesIn(bytes)
+    const messages = this.#sent.completedBy(from, bytes)
     const isLost = messages.some((message) => this.#losesOne(from, to, (message as { readonly type: string }).type))
     const fate = isLost || this.#world.network.isCut(from, to) ? '  (lost)' : ''
     if (this.#showsMessages) for (const message of messages) this.#rows.push(`${messageRow(from, to, message)}${fate}`)
