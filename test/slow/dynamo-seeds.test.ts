@@ -13,6 +13,7 @@ describe('the shipped Dynamo', () => {
     [540_293_831, 'a node was a home by a map that it skipped'],
     [540_295_089, 'a node without a map was asked in the place of another'],
     [540_301_065, 'a wiped node named a former home that had handed over'],
+    [696_034_173, 'both founders lost their disks, and only a newcomer had the key'],
     [41_004_172, 'the only home was wiped while a leaver still had the key'],
   ])('strict reads are fresh under seed %i, where %s', (seed) => {
     expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()

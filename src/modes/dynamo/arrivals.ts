@@ -50,6 +50,11 @@ export function hasMetOne({ merged }: Arrival): boolean {
   return [...merged.values()].some((most) => most > 0)
 }
 
+/** Every source was asked, and none of them was whole. */
+export function isWithNobody(arrival: Arrival): boolean {
+  return missing(arrival).length === 0 && !hasMetOne(arrival)
+}
+
 /**
  * What is not whole at `id` under the new map. A partition that was none of its own before has to come; one that had not arrived yet
  * still has; and what lay in several partitions (strategy 1) comes from the keepers of each.
@@ -77,7 +82,9 @@ export function arrivalsAfter(id: EndpointId, before: WholeRing, now: WholeRing,
       const able = isNew ? homes : arrival?.inPlace
       if (able !== undefined) inPlace = inPlace?.filter((node) => able.includes(node)) ?? able
     }
-    if ([...sources.values()].includes(null)) found.set(now.nameOf(partition), arrivalOf(sources, inPlace ?? [], now.homes(partition)))
+    if (sources.size === 0) continue
+    const arrival = arrivalOf(sources, inPlace ?? [], now.homes(partition))
+    if (missing(arrival).length > 0 || isWithNobody(arrival)) found.set(now.nameOf(partition), arrival)
   }
   return found
 }

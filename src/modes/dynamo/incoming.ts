@@ -3,7 +3,7 @@
  * this node counts towards no read of such a partition (arrivals.ts), and until enough of them have the same map towards no strict write.
  */
 import type { EndpointId } from '../../machine/contract.ts'
-import { type Arrival, type Arrivals, countsUpTo, hasMetOne, missing } from './arrivals.ts'
+import { type Arrival, type Arrivals, countsUpTo, hasMetOne, isWithNobody, missing } from './arrivals.ts'
 import type { House } from './house.ts'
 import type { PartitionNames } from './partition-names.ts'
 import { Survey } from './survey.ts'
@@ -46,6 +46,8 @@ export class Incoming {
   readonly #searches = new Map<string, Search>()
   #isWaiting = false
   #isUnwritten = false
+  /** Then its map may be older than the one that it had. */
+  lostDisk = false
 
   /** `soon`: to be called when it is worth looking again. */
   constructor(house: House, names: PartitionNames, sessions: TransferSessions, soon: () => void) {
@@ -98,7 +100,7 @@ export class Incoming {
   /** Whether this node counts towards a sloppy read that finds nobody better. */
   countsIfSloppy(partition: number): boolean {
     const arrival = this.of(partition)
-    return arrival === null || hasMetOne(arrival)
+    return arrival === null || hasMetOne(arrival) || isWithNobody(arrival)
   }
 
   /** In how many partitions of its own this node does not count, in a read or a strict write as the settings have it. */
@@ -148,6 +150,7 @@ export class Incoming {
       const search = this.#searches.get(name) ?? { turn: 0, sinceUs: this.#house.nowUs, againUs: 0 }
       this.#searches.set(name, search)
       this.#giveUp(name, search)
+      this.#beginAnew(name, partition)
       const sources = this.#reachable(name, search)
       for (const peer of sources.filter((one) => !this.#survey.isOver(one, name))) {
         const names = unasked.get(peer) ?? []
@@ -217,13 +220,30 @@ export class Incoming {
     if (known === undefined) return
     const others = misses.filter((node) => node !== this.#house.id && !known.sources.includes(node))
     const arrival = { ...known, sources: [...known.sources, ...others], merged: new Map([...known.merged, [peer, counted]]) }
-    if (missing(arrival).length > 0) this.#arriving.set(name, arrival)
-    else {
-      this.#arriving.delete(name)
-      this.#searches.delete(name)
-      this.#house.count('partitions-arrived')
-    }
+    if (missing(arrival).length > 0 || (this.lostDisk && isWithNobody(arrival))) this.#arriving.set(name, arrival)
+    else this.#arrived(name)
     this.#persistSoon()
+  }
+
+  /**
+   * All who kept it have lost it too. They may all have forgotten a newer map, by which another home still has it. So this node first asks
+   * the homes that it has heard of since, and leaves time for gossip. Only then it takes what it has for all there is.
+   */
+  #beginAnew(name: string, partition: number): void {
+    const { membership, id } = this.#house
+    const arrival = this.#arriving.get(name)
+    if (arrival === undefined || !isWithNobody(arrival)) return
+    const unasked = membership.ring.homes(partition).filter((home) => home !== id && !arrival.sources.includes(home))
+    if (unasked.length > 0) this.#arriving.set(name, { ...arrival, sources: [...arrival.sources, ...unasked] })
+    else if (this.#isLate(name)) this.#arrived(name)
+    else return
+    this.#persistSoon()
+  }
+
+  #arrived(name: string): void {
+    this.#arriving.delete(name)
+    this.#searches.delete(name)
+    this.#house.count('partitions-arrived')
   }
 
   #tell(): void {

@@ -53,7 +53,6 @@ export class PartitionTransfers implements Transfers, Part {
   readonly #confirmed = new Map<string, Confirmation>()
   readonly #sessions: TransferSessions
   #hasMap = false
-  #lostDisk = false
   #isLooking = false
   #isLettingGo = false
 
@@ -77,7 +76,7 @@ export class PartitionTransfers implements Transfers, Part {
 
   begin(lostDisk: boolean): void {
     const { membership, id } = this.#house
-    this.#lostDisk = lostDisk
+    this.#incoming.lostDisk = lostDisk
     // What it has acknowledged is gone: until it has it again, its answers count towards no read. A map written since knows what came.
     if (lostDisk && !this.#hasMap && membership.ring.members.length > 0) {
       this.#incoming.begin(arrivalsAfterLoss(id, membership.ring))
@@ -129,11 +128,11 @@ export class PartitionTransfers implements Transfers, Part {
 
   /** Whoever gave it a partition had the same map (sync-session.ts). */
   get isMapConfirmed(): boolean {
-    const { all } = this.#incoming
+    const { all, lostDisk } = this.#incoming
     const { membership, options } = this.#house
     // Where each key has one home nobody gives anything back.
-    if (this.#lostDisk && options.n === 1) return membership.isShared || membership.peers.length === 0
-    if (!this.#lostDisk || all.size === 0 || [...all.values()].some(hasMetOne)) return true
+    if (lostDisk && options.n === 1) return membership.isShared || membership.peers.length === 0
+    if (!lostDisk || all.size === 0 || [...all.values()].some(hasMetOne)) return true
     return !hasNothing(this.#house.id, membership.ring, all)
   }
 

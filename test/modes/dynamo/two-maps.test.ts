@@ -256,7 +256,8 @@ describe('after the loss of its disk a node knows the founders alone', () => {
   it('where all lost their disks, there was nothing to know', () => {
     const cluster = new DynamoCluster(strict)
     losesDisk(cluster, ...cluster.ids)
-    cluster.eventually('all have asked each other', () => cluster.put('n1', 'k', 'v', { w: 3 })?.type === 'done')
+    cluster.eventually('all have asked each other', () => cluster.ids.every((id) => cluster.status(id).uncounted === 0), 5_000)
+    expect(cluster.put('n1', 'k', 'v', { w: 3 })?.type).toBe('done')
   })
 })
 
@@ -269,4 +270,41 @@ it('a seed that left, and knows itself alone since it lost its disk, hears from 
   cluster.wipe('n1')
   cluster.restart('n1')
   cluster.eventually('n1 knows that it left', () => members().every((all) => all.join() === 'n2'))
+})
+
+describe('both founders lose their disks after a third server has joined', () => {
+  const settings = { n: '2', r: '1', w: '2', quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off' }
+  const founders = ['n1', 'n2']
+
+  /** The founders are up again, and n3 reaches neither. `kept`: the keys that n3 has. */
+  function emptied(): { readonly cluster: DynamoCluster; readonly kept: readonly string[] } {
+    const cluster = new DynamoCluster({ nodes: 2, settings })
+    cluster.boot('n3', founders)
+    cluster.ids.push('n3')
+    expect(cluster.request('n3', { type: 'join', seed: 'n1' })?.type).toBe('changed')
+    cluster.eventually('the newcomer counts', () => cluster.status('n3').uncounted === 0 && cluster.converged())
+    for (const key of KEYS) cluster.put('n3', key, 'v')
+    for (const node of founders) cluster.wipe(node)
+    cluster.partition(founders, ['n3'])
+    for (const node of founders) cluster.boot(node, founders)
+    const kept = KEYS.filter((key) => cluster.peek('n3', key).value !== null)
+    expect(kept.length).toBeGreaterThan(20)
+    return { cluster, kept }
+  }
+
+  it('they do not vouch for each other at once, and fetch from the third one when they hear of it', () => {
+    const { cluster, kept } = emptied()
+    cluster.run(1_000)
+    for (const node of founders) expect(cluster.get(node, kept[0] ?? '')?.type).toBe('unmet')
+    cluster.heal()
+    const isDone = (node: string): boolean => cluster.status(node).members.length === 3 && cluster.status(node).uncounted === 0
+    cluster.eventually('both count again', () => founders.every(isDone))
+    for (const node of founders) for (const key of kept) expect(values(cluster.get(node, key)), `${key} at ${node}`).toEqual(['v'])
+  })
+
+  it('where nobody tells them of a newer map, they begin anew', () => {
+    const { cluster } = emptied()
+    cluster.eventually('both count again', () => founders.every((node) => cluster.status(node).uncounted === 0))
+    expect(cluster.put('n1', 'new', 'v')?.type).toBe('done')
+  })
 })
