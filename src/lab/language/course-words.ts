@@ -60,7 +60,7 @@ export const COURSE_WORDS: readonly CourseWord[] = [
     word: 'linearizable',
     means: 'the store looks as if there were one copy: once a write is confirmed, every later read shows it or a newer one',
     example: 'after "put city Oslo" answers ok, nobody reads an older city',
-    lesson: 'election/two-leaders',
+    lesson: 'election/minority-reads',
   },
   {
     word: 'eventual-consistency',

@@ -20,7 +20,7 @@ import { holdsTodo, solutionOf } from './solution.ts'
 import { openStage, type Stage } from './stage.ts'
 import type { Changes } from './standing.ts'
 import { StudentWatch } from './student-watch.ts'
-import { Turn } from './turn.ts'
+import { Tasks } from './tasks.ts'
 import type { NextLesson, PlayEffect, PlayInput, PlayState, Rebuild } from './types.ts'
 import { verdictOn } from './verdict.ts'
 
@@ -52,14 +52,9 @@ export class Player {
   readonly #clock = new RunClock()
   readonly #drafts = new Map<number, BlockDraft>()
   readonly #student = new StudentWatch()
+  readonly #tasks = new Tasks()
   #state: PlayState
   #stage: Stage | null = null
-  /** A command that the lesson waits for. */
-  #turn: Turn | null = null
-  /** The same, typed before its block began. */
-  #early: Turn | null = null
-  /** The line before, if it was a wrong attempt and did not run. */
-  #held: string | null = null
   /** Effects follow one another. */
   #work: Promise<void> = Promise.resolve()
 
@@ -93,29 +88,16 @@ export class Player {
     this.#take({ type: 'go-on', changes: this.#changes() })
   }
 
-  /**
-   * A line of the student's, before the lab has it. True: the lab shall not have it. Then it is the command that the lesson waits for and does
-   * itself, or a wrong attempt at it. Such an attempt runs only when it is typed twice, since the rest of the lesson may fail by it.
-   */
+  /** A line of the student's, before the lab has it. True: the lab shall not have it, since it is the answer to a task or a wrong attempt at one. */
   typed(text: string): boolean {
-    const early = this.#firstTurn()
-    const took = (early ?? this.#turn)?.take(text) ?? 'no'
-    const held = took === 'attempt' && text !== this.#held
-    this.#held = held ? text : null
-    if (took === 'attempt' || took === 'other') this.#take({ type: 'turn-missed', ...(held && { held: text }) })
-    if (took === 'yes' && early !== null) {
-      this.#early = early
-      this.goOn()
-    }
-    return held || took === 'yes'
-  }
-
-  /** A block that begins with a task need not be begun by an Enter. */
-  #firstTurn(): Turn | null {
     const { phase, lesson } = this.#state
     const part = phase.kind === 'ready' ? lesson.parts[phase.at] : undefined
-    const first = part?.kind === 'lab' ? part.steps[0] : undefined
-    return first?.yours === true && this.#stage !== null ? new Turn(this.#stage.lab, first) : null
+    const step = part?.kind === 'lab' ? part.steps[0] : undefined
+    const typed = this.#tasks.typed(text, step === undefined || this.#stage === null ? null : { lab: this.#stage.lab, step })
+    if (typed === 'held') this.#take({ type: 'turn-missed', held: text })
+    if (typed === 'missed') this.#take({ type: 'turn-missed' })
+    if (typed === 'done-early') this.goOn()
+    return typed !== 'missed' && typed !== 'no-task'
   }
 
   /** Every other key that means something. */
@@ -141,7 +123,7 @@ export class Player {
 
   #perform(effect: PlayEffect): void {
     if (effect.type === 'keep') this.#options.keep(progressOf(this.#state, new Date().toISOString()))
-    else if (effect.type === 'do-turn') this.#turn?.leave()
+    else if (effect.type === 'do-turn') this.#tasks.skip()
     else if (effect.type === 'stop') this.#begunDraft(effect.at).stop('you stopped it before its end')
     else {
       // There before its turn comes, so that it can be stopped from the first moment.
@@ -209,19 +191,9 @@ export class Player {
     return step
   }
 
-  /** The student's turn. */
-  async #yours(lab: Lab, block: BlockDraft, written: LabStep, at: number): Promise<LabStep> {
-    const early = this.#early
-    this.#early = null
-    if (early?.written === written) return early.done
-    const turn = new Turn(lab, written)
-    const unleash = turn.leaveWhen(AbortSignal.any([lab.stopped, block.stopped]))
-    this.#turn = turn
-    this.#take({ type: 'turn-begun', at, line: written.line })
-    const step = await turn.done
-    unleash()
-    this.#turn = null
-    return step
+  #yours(lab: Lab, block: BlockDraft, written: LabStep, at: number): Promise<LabStep> {
+    const stopped = AbortSignal.any([lab.stopped, block.stopped])
+    return this.#tasks.wait(lab, written, stopped, () => this.#take({ type: 'turn-begun', at, line: written.line }))
   }
 
   #placeOf(block: BlockDraft): number {
@@ -320,8 +292,7 @@ export class Player {
 
   /** What the old cluster's commands still answer is of no block any more. */
   async #startOver({ lab, leave }: Stage): Promise<Stage> {
-    // It may name a server that has another role in the fresh cluster.
-    this.#early = null
+    this.#tasks.forgetEarly()
     await leave()
     await lab.reset(() => this.#options.run, 'forgotten')
     return this.#set(lab)

@@ -37,8 +37,8 @@ test('every shipped lab is a lesson, in the order of the guide, with minutes', (
     ([, name]) => name,
   )
   expect(lessons.map(({ name }) => name)).toEqual(guide)
-  // One idea each; what takes longer stands behind the weeks.
-  const long = lessons.filter(({ week, minutes }) => week.startsWith('Week') && minutes > 4)
+  // Three minutes each; what takes longer stands behind the weeks.
+  const long = lessons.filter(({ week, minutes }) => week.startsWith('Week') && minutes > 3)
   expect(long.map(({ name }) => name)).toEqual([])
   expect(lessons.filter(({ progress }) => progress !== null).map(({ name }) => name)).toEqual(['smoke'])
 })
