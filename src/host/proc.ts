@@ -21,6 +21,15 @@ export function readProc(name: string, folder = FOLDER): string | null {
   }
 }
 
+/** The memory of this process. On Linux Node reads it from /proc, and throws without that: then the most that the process ever had stands for it. */
+export function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss()
+  } catch {
+    return process.resourceUsage().maxRSS * 1024
+  }
+}
+
 export interface ProcessStat {
   /** One letter: `R` runs, `S` and `D` wait, `T` is stopped, `Z` has ended. */
   readonly state: string

@@ -16,6 +16,7 @@ import { kernelDrops } from './kernel-drops.ts'
 import { keyCopy } from './key-copy.ts'
 import { Lifeline } from './lifeline.ts'
 import { ParentLine } from './parent-line.ts'
+import { residentBytes } from './proc.ts'
 import { StallProbe } from './stall-probe.ts'
 import type { Chores } from './tasks/chores.ts'
 
@@ -218,7 +219,7 @@ export class NodeProgram {
     return {
       ...counters,
       dropped: { ...dropped, ...this.#endpoint?.dropped },
-      rssBytes: process.memoryUsage.rss(),
+      rssBytes: residentBytes(),
       cpuUs: cpu.user + cpu.system,
       syncs: this.#disk?.syncs ?? 0,
       syncP99Us: this.#disk?.syncP99Us() ?? 0,

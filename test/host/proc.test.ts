@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
-import { processStat } from '../../src/host/proc.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { processStat, residentBytes } from '../../src/host/proc.ts'
 import { processState } from '../../src/host/process-identity.ts'
 
 test('the fields of a process are counted from behind its name, which may hold anything', () => {
@@ -17,4 +17,13 @@ test('the fields of a process are counted from behind its name, which may hold a
 test('without such a folder a process that takes signals is alive, and when it began nobody knows', () => {
   expect(processStat(process.pid, '/no/such/folder')).toBe(null)
   expect(processState(process.pid, '/no/such/folder')).toEqual({ alive: true, start: null })
+})
+
+test('without /proc Node cannot tell the memory of a process, and a server goes on with the most that it had', () => {
+  const leastBytes = 0.5 * residentBytes()
+  const rss = vi.spyOn(process.memoryUsage, 'rss').mockImplementation(() => {
+    throw new Error('ENOENT: no such file or directory, uv_resident_set_memory')
+  })
+  onTestFinished(() => rss.mockRestore())
+  expect(residentBytes()).toBeGreaterThan(leastBytes)
 })
