@@ -35,7 +35,9 @@ export function pairOperations(history: readonly HistoryEvent[]): Operation[] {
     }
     if (event.key !== null && event.key !== started.invoke.key) {
       const asked = started.invoke.key === null ? 'for no key' : `for the key ${started.invoke.key}`
-      throw new BadHistory(position + 1, `process ${event.process} asked ${asked} but the answer says ${event.key}`)
+      const looksSame = started.invoke.key?.normalize() === event.key.normalize()
+      const hint = looksSame ? '. They look the same, but their accents are stored in two ways: write the key anew in one of the lines' : ''
+      throw new BadHistory(position + 1, `process ${event.process} asked ${asked} but the answer says ${event.key}${hint}`)
     }
     pending.delete(event.process)
     operations[started.slot] = finish(started.invoke, started.begin, event, position)

@@ -63,7 +63,7 @@ async function ended(scope: Scope, node: EndpointId, end: LeaveEnd): Promise<Don
       const why = stateOf(scope, node) === 'asleep' ? 'is asleep' : 'does not answer'
       return unknown(
         'silent',
-        `${node} ${why}, and others may lack what it has: it stays, and leaves if it still hears; or: remove ${node}`,
+        `${node} ${why}, and others may lack what it has: it stays, unless the request still reaches it; ask again later, or: remove ${node}`,
       )
     }
   }

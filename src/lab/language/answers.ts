@@ -24,6 +24,11 @@ export function formatAnswer(answer: Answer, command: string, timeoutMs = 3000):
   }
 }
 
+/** Scripts read the code `expected` behind `fail`. People read "fail expected" as "a failure was expected". */
+export function forPeople(line: string): string {
+  return line.replace(/^(fail|unknown) expected: /, '$1: expected ')
+}
+
 function formatOk(answer: Answer, command: string): string[] {
   const { value, siblings, text } = answer
   if (command === 'get' && siblings !== undefined && siblings.length > 1) return [[...siblings].sort().map(shown).join(' | ')]

@@ -2,6 +2,12 @@
 
 /** The newest change first: what a line became by one may be what an older one had changed. */
 const EARLIER: readonly (readonly [now: RegExp, before: string])[] = [
+  [/\bpartitions unreachable only via/, 'partitions unreachable via'],
+  [/it stays, unless the request still reaches it; ask again later, or:/, 'it stays, and leaves if it still hears; or:'],
+  [/( as up again: )they answered/, '$1it answered'],
+  [/( as up again: others hear )them/, '$1it'],
+  [/; they changed (\d+ times within a minute)/, '; it changed $1'],
+  [/; it looks the same, but its accents are stored in another way/, ''],
   // Whoever named one server heard of all of them, and of a leader that nobody had asked.
   [/^(fail no-(?:leader|primary): )\w+ cannot answer yet; (\w+ leads|\w+ is the primary)/, '$1$2, but does not answer'],
   [/^(fail no-(?:leader|primary): )\w+ knows no (leader|primary)/, '$1none of the servers that this client reaches knows a $2'],

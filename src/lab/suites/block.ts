@@ -1,6 +1,8 @@
 /** A block of a lab while it runs: what was asked, what was answered, and how that reads in the result. */
+
 import { givenUp, stallWords, tellingStalls } from '../../report/format.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
+import { forPeople } from '../language/answers.ts'
 import type { LabBlock, LabStep } from '../language/lab-types.ts'
 import type { GivenAnswer } from '../language/match.ts'
 import { matchToday } from '../language/older-answers.ts'
@@ -92,7 +94,7 @@ export class BlockDraft {
     const result = { line: step.line, command: step.command.text, passed, expected, actual: lines.join('\n'), ...timing }
     this.#commands.push(result)
     if (passed || cut) return result
-    const why = match.ok ? (lines[0] ?? '') : `expected ${match.expected}, got ${match.actual}`
+    const why = match.ok ? forPeople(lines[0] ?? '') : `expected ${match.expected}, got ${match.actual}`
     // An `unknown` of theirs is a verdict, not a failure.
     this.broke(answer.status === 'unknown' && judging ? 'unknown' : 'failed', `${step.command.text}: ${why}`)
     return result

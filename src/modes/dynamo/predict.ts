@@ -56,7 +56,7 @@ export function predict(view: FaultView): PredictedHealth {
   const doors = options.coordination === 'client' ? coordinators : coordinators.filter(({ id }) => view.linked(BALANCER, id))
   if (doors.length === 0)
     return { state: 'unhealthy', uncertain, spare: 0, why: `the load balancer ${BALANCER} reaches no node of the ring` }
-  const { worst, partitions, by, spare: nodes } = worstOf(coordinators, options)
+  const { worst, partitions, by, othersServe, spare: nodes } = worstOf(coordinators, options)
   if (worst === 'uncounted')
     return {
       state: 'unhealthy',
@@ -71,7 +71,7 @@ export function predict(view: FaultView): PredictedHealth {
   const all = doors.length === coordinators.length
   const words =
     all || worst !== 'healthy'
-      ? wordsFor(worst, partitions, by, spare, options.n)
+      ? wordsFor(worst, partitions, viaWords(by, othersServe && worst === 'unreachable'), spare, options.n)
       : `${BALANCER} reaches ${doors.length} of ${coordinators.length} nodes; ${canLose(spare, 'broken')}`
   const why = isDiverging(coordinators, links, options) ? `${words}; diverging` : words
   return { state: STATES[worst], uncertain, spare, why }
@@ -94,6 +94,8 @@ interface Worst {
   /** `7 of 64 partitions`, and the coordinators through which they fare so. */
   readonly partitions: string
   readonly by: readonly EndpointId[]
+  /** There are other coordinators, and each of them serves every partition. */
+  readonly othersServe: boolean
   readonly spare: number
 }
 
@@ -114,7 +116,15 @@ function worstOf(coordinators: readonly Coordinator[], options: DynamoOptions): 
   const worst = WORST_FIRST.find((fate) => found.has(fate)) ?? 'unreachable'
   const { names, by } = found.get(worst) ?? { names: new Set(), by: new Set<EndpointId>() }
   const all = new Set([...found.values()].flatMap((each) => [...each.names])).size
-  return { worst, partitions: `${names.size} of ${all} partitions`, by: [...by], spare: STATES[worst] === 'unhealthy' ? 0 : spare }
+  const failing = new Set([...found].flatMap(([fate, known]) => (STATES[fate] === 'unhealthy' ? [...known.by] : [])))
+  const othersServe = failing.size === by.size && by.size < coordinators.length
+  return {
+    worst,
+    partitions: `${names.size} of ${all} partitions`,
+    by: [...by],
+    othersServe,
+    spare: STATES[worst] === 'unhealthy' ? 0 : spare,
+  }
 }
 
 /** How a request for these homes fares through this node, and how many more may fail, in the worst choice, before that is unhealthy. */
@@ -150,9 +160,13 @@ function whyUncounted(coordinators: readonly Coordinator[], counting: string): s
   return `${counting} do not count ${some([...empty])} without ${some([...away])}`
 }
 
-/** Eight words at most. */
-function wordsFor(fate: Exclude<Fate, 'uncounted'>, partitions: string, by: readonly EndpointId[], spare: number, n: number): string {
-  const through = by.length <= 2 ? by.join(' ') : `${by.length} nodes`
+/** The prediction is about the worst coordinator. Where others serve, `degraded` is observed, and "only" says why the two differ. */
+function viaWords(by: readonly EndpointId[], only: boolean): string {
+  return `${only ? 'only ' : ''}via ${by.length <= 2 ? by.join(' ') : `${by.length} nodes`}`
+}
+
+/** Nine words at most, and `diverging` may follow. */
+function wordsFor(fate: Exclude<Fate, 'uncounted'>, partitions: string, via: string, spare: number, n: number): string {
   switch (fate) {
     case 'healthy':
       return n === 1
@@ -161,9 +175,9 @@ function wordsFor(fate: Exclude<Fate, 'uncounted'>, partitions: string, by: read
     case 'lacking':
       return `${partitions} lack copies; ${canLose(spare, 'broken')}`
     case 'no-data':
-      return `${partitions} without data via ${through}`
+      return `${partitions} without data ${via}`
     case 'unreachable':
-      return `${partitions} unreachable via ${through}`
+      return `${partitions} unreachable ${via}`
   }
 }
 

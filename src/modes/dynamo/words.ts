@@ -13,8 +13,8 @@ const CAUSES: Readonly<Record<string, string>> = {
 }
 
 const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string>> = {
-  'peers-down': (node, { peers, why }) => `${node} marked ${listed(peers)} as down: ${why}`,
-  'peers-up': (node, { peers, why }) => `${node} marked ${listed(peers)} as up again: ${why}`,
+  'peers-down': (node, { peers, why }) => `${node} marked ${listed(peers)} as down: ${aboutAll(peers, String(why))}`,
+  'peers-up': (node, { peers, why }) => `${node} marked ${listed(peers)} as up again: ${aboutAll(peers, String(why))}`,
   map: (node, { members, digest }) => `${node} goes by map ${shortMap(String(digest))}: ${listed(members)}`,
   arrived: (node) => `${node} has received all partitions it is a home of`,
   'handed-over': (node, { partition, keys }) => `${node} handed ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
@@ -41,6 +41,11 @@ export function describe(node: EndpointId, event: Event): string | null {
 function listed(members: unknown): string {
   if (!Array.isArray(members) || members.length === 0) return 'nobody'
   return members.length <= 12 ? members.join(' ') : `${members.length} nodes`
+}
+
+/** The detector gives its reason for one peer, and a line may name several. */
+function aboutAll(peers: unknown, why: string): string {
+  return Array.isArray(peers) && peers.length > 1 ? why.replace('hear it', 'hear them').replace(/\bit\b/g, 'they') : why
 }
 
 function keyed(key: unknown): string {

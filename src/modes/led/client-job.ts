@@ -171,7 +171,7 @@ export class Job {
       case 'ok':
         return { ...base, outcome: 'ok', ...(this.operation.f === 'get' || reply.value !== null ? { value: reply.value } : {}) }
       case 'conflict':
-        return { ...base, outcome: 'fail', code: 'conflict', why: `the value was ${reply.value ?? 'none'}`, was: reply.value }
+        return { ...base, outcome: 'fail', code: 'conflict', why: conflictWords(this.operation, reply.value), was: reply.value }
       case 'not-a-number':
         return { ...base, outcome: 'fail', code: 'not-a-number', why: 'the value there, or the operand, is not a decimal' }
       case 'too-large':
@@ -183,4 +183,11 @@ export class Job {
         return { ...base, outcome: 'fail', code: reply.status, why: reply.why ?? reply.status }
     }
   }
+}
+
+/** A letter with an accent can be stored as one sign or as two. The store compares signs, and people cannot see the difference. */
+function conflictWords({ value }: Operation, was: string | null): string {
+  const expected: unknown = Array.isArray(value) ? value[0] : null
+  const looksSame = typeof expected === 'string' && expected.normalize() === was?.normalize()
+  return `the value was ${was ?? 'none'}${looksSame ? '; it looks the same, but its accents are stored in another way' : ''}`
 }

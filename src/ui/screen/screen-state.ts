@@ -253,7 +253,7 @@ function letter(state: ScreenState, char: string, world: World): ScreenState {
   if (command !== null) return { ...waiting, hint: { text: `${command}; Esc takes it back`, tone: 'dim' } }
   const hot = hotKey(state, char, world)
   if (hot !== null) return hot
-  if (beginsCommand(char, world)) return typed({ ...state, focus: 'prompt' }, char, world)
+  if (beginsCommand(char.toLowerCase(), world)) return typed({ ...state, focus: 'prompt' }, char, world)
   return { ...state, hint: { text: `${char} does nothing here; i returns to the prompt, ? helps`, tone: 'dim' } }
 }
 

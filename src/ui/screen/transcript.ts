@@ -1,5 +1,7 @@
 /** What was typed, what came of it, and what happened meanwhile: a bounded list from which the newest rows are drawn at any width. */
+
 import { ellipsize, printable, textWidth } from '../../lab/execute/text-width.ts'
+import { forPeople } from '../../lab/language/answers.ts'
 import { leftToHappen } from '../../lab/language/which-command.ts'
 import type { LabEvent } from '../../lab/types.ts'
 import { aboutCommand, answerTones, errorText, foldedText, LONGEST_COMMAND } from '../answer-rows.ts'
@@ -176,8 +178,10 @@ function waitingSpans({ sinceMs, run }: CommandItem, nowMs: number, room: number
 
 function outcomeText(line: string, outcome: Outcome): { readonly lines: readonly string[]; readonly tone: Tone; readonly aside: string } {
   switch (outcome.type) {
-    case 'answer':
-      return { ...answerText(line, outcome.answer), tone: answerTones[outcome.answer.status] }
+    case 'answer': {
+      const { lines, aside } = answerText(line, outcome.answer)
+      return { lines: outcome.answer.status === 'ok' ? lines : lines.map(forPeople), aside, tone: answerTones[outcome.answer.status] }
+    }
     case 'lines':
       return { lines: outcome.lines.map(printable), tone: 'plain', aside: '' }
     case 'error':

@@ -10,6 +10,13 @@ describe('an expected answer', () => {
     [['Oslo OR Bergen'], ['Oslo OR Bergen'], false],
     // As earlier versions said it, and `run --update` wrote it down.
     [['unknown timeout: no answer in 2s; it may still happen'], ['unknown timeout: no answer in 2s; the write may still happen'], true],
+    [['predicted unhealthy: * partitions unreachable via n5'], ['predicted unhealthy: 64 of 64 partitions unreachable only via n5'], true],
+    [['* marked n3 n4 as up again: it answered'], ['n1 marked n3 n4 as up again: they answered'], true],
+    [
+      ['* leaves if it still hears; or: remove n5'],
+      ['x: it stays, unless the request still reaches it; ask again later, or: remove n5'],
+      true,
+    ],
     [['fail no-leader: no answer in time'], ['fail no-leader: n3 leads, but this client does not reach it'], true],
     [['fail no-leader: no answer in time'], ['fail no-leader: n2 does not lead; n3 does'], false],
     [['fail no-leader: no answer in time'], ['fail no-leader: n2 knows no leader'], true],

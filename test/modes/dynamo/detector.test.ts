@@ -140,7 +140,7 @@ describe('what is told of it', () => {
     expect([...each('peer-down')].sort()).toEqual(others)
     cluster.heal()
     cluster.run(1_500)
-    expect(lines().slice(1)).toEqual(['n1 marked n2 n3 n4 n5 as up again: it answered'])
+    expect(lines().slice(1)).toEqual(['n1 marked n2 n3 n4 n5 as up again: they answered'])
     expect([...each('peer-up')].sort()).toEqual(others)
   })
 

@@ -229,6 +229,11 @@ describe('other settings', () => {
     })
   })
 
+  it('one server alone: the words say that the others are not meant', () => {
+    const sides = [['n1', 'n2', 'n3', 'n4'], ['n5']]
+    expect(predict(view({ sides }))).toMatchObject({ state: 'unhealthy', why: '64 of 64 partitions unreachable only via n5' })
+  })
+
   it('ten words at most', () => {
     fc.assert(
       fc.property(

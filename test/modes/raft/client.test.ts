@@ -250,6 +250,14 @@ describe('outcomes', () => {
     expect(world.call('c1', 'add', 'k', '1')).toMatchObject({ outcome: 'fail', code: 'not-a-number' })
   })
 
+  test('a conflict with a value that only looks the same says why', () => {
+    const world = new Cluster({ nodes: 3 })
+    world.elect()
+    world.call('c1', 'put', 'k', 'Malmo\u0308')
+    expect(world.call('c1', 'cas', 'k', ['Malm\u00f6', 'y']).why).toMatch(/; it looks the same, but its accents are stored in another way$/)
+    expect(world.call('c1', 'cas', 'k', ['Malmo', 'y']).why).toBe('the value was Malmo\u0308')
+  })
+
   test('values of the largest size go through', () => {
     const world = new Cluster({ nodes: 3 })
     world.elect()

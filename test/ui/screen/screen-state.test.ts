@@ -142,6 +142,12 @@ describe('Esc', () => {
     expect([state.focus, state.editor.line]).toEqual(['prompt', `${command} n1`])
   })
 
+  it('a command with a capital is a line too, and loses no letter', () => {
+    let state = type('\x1b')
+    for (const [at, char] of [...'Kill n2'].entries()) state = type(char, state, { nowMs: at * 300 })
+    expect([submitted(state), state.editor.line]).toEqual([[], 'Kill n2'])
+  })
+
   it('i returns to the prompt, also before a command that could go on from it', () => {
     let state = type('\x1b')
     for (const [at, char] of [...'istatus'].entries()) state = type(char, state, { nowMs: at * 300 })

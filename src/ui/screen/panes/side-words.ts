@@ -34,6 +34,8 @@ export interface SideWords {
 
 /** Cells of a key and of a value. */
 const LONGEST = 16
+/** Of what one server holds, which may be several siblings. That is shown only where it fits. */
+const LONGEST_HELD = 32
 
 export const NO_ANSWER: Row = [span('no answer', 'bad')]
 
@@ -102,7 +104,10 @@ function keptWords({ key, reads, copies, isElsewhere }: KeyAnswer): readonly Sai
 
 /** `eggs on n1 n4 n5`. */
 function holderWords(holders: KeyAnswer['holders']): Row {
-  return holders.flatMap(({ value, ids }, at) => [span(`${at === 0 ? '' : ', '}${shown(value)}`, 'bold'), span(` on ${some(ids)}`, 'dim')])
+  return holders.flatMap(({ value, ids }, at) => [
+    span(`${at === 0 ? '' : ', '}${shown(value, LONGEST_HELD)}`, 'bold'),
+    span(` on ${some(ids)}`, 'dim'),
+  ])
 }
 
 /** `Oslo`, `Oslo or none`. */
@@ -111,6 +116,6 @@ function valueWords(values: Values): string {
   return some ? values.map((value) => (value === null ? 'none' : shown(value))).join(' or ') : 'none'
 }
 
-function shown(text: string): string {
-  return ellipsize(printable(text), LONGEST)
+function shown(text: string, cells = LONGEST): string {
+  return ellipsize(printable(text), cells)
 }
