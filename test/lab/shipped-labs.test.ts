@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { expect, test } from 'vitest'
 import type { LabStep } from '../../src/lab/language/lab-types.ts'
+import { stepsOf } from '../../src/lab/play/reduce.ts'
 import { readLabs } from '../../src/lab/suites/lab-files.ts'
 import { labsFolder, meantPath, shippedName } from '../../src/lab/suites/shipped-labs.ts'
+import { groupsOf } from '../../src/ui/play/block-rows.ts'
 
 test('a lab of the package is found by its name from any folder', () => {
   const smoke = join(labsFolder(), 'smoke.md')
@@ -88,4 +90,16 @@ test('what a later block awaits is asked with a limit of ten minutes, since some
   )
   expect(open.length).toBeGreaterThan(0)
   expect(open.filter(({ text }) => !text.includes('timeout=10m'))).toEqual([])
+})
+
+test('in every lesson the checks stand behind a sentence that fits into one row of 80 columns', () => {
+  const lessons = readLabs({ paths: [labsFolder()], stdin: null, tags: [] }).filter(({ file }) => !/exercises\/|smoke\.md$/.test(file))
+  const rows = lessons.flatMap(({ file, lab }) =>
+    lab.runs
+      .flatMap(({ parts }) => parts.flatMap((part) => groupsOf(stepsOf(part), false)))
+      .filter((group) => group.some(({ command, yours }) => yours !== true && /^(?:expect|always)\b/.test(command)))
+      .map(([first]) => ({ where: `${file}:${first?.line}`, says: first?.says ?? '' })),
+  )
+  expect(rows.length).toBeGreaterThan(500)
+  expect(rows.filter(({ says }) => says === '' || says.length > 76).map(({ where }) => where)).toEqual([])
 })

@@ -19,7 +19,7 @@ import { reducePlay, startPlay, todoOf } from './reduce.ts'
 import { holdsTodo, solutionOf } from './solution.ts'
 import { openStage, type Stage } from './stage.ts'
 import type { Changes } from './standing.ts'
-import { StudentWatch } from './student-watch.ts'
+import { StudentWatch, writesData } from './student-watch.ts'
 import { Tasks } from './tasks.ts'
 import type { NextLesson, PlayEffect, PlayInput, PlayState, Rebuild } from './types.ts'
 import { verdictOn } from './verdict.ts'
@@ -241,10 +241,11 @@ export class Player {
   }
 
   #hear(lab: Lab, event: LabEvent): void {
-    const { type, author, scripted } = event
+    const { type, author, scripted, text = '' } = event
     if ((type !== 'command' && type !== 'answer') || author !== 'person') return
     this.#student.hear(lab, event)
-    if (type === 'command' && scripted !== true) this.#take({ type: 'typed' })
+    if (type !== 'command' || scripted === true) return
+    this.#take({ type: 'typed', ...(writesData(lab, text) && { writes: text }) })
   }
 
   #changes(): Changes | null {

@@ -34,6 +34,11 @@ export function dueAgain(state: PlayState): number | null {
   return due?.at ?? null
 }
 
+/** A handout has no ticks. */
+export function knowsAnswers(state: PlayState): boolean {
+  return questionsOf(state).some(({ part }) => part.choices.some(({ right }) => right))
+}
+
 /** `right`: at the first answer. `learnt`: at the last one. */
 export function answersOf(state: PlayState): { readonly right: number; readonly learnt: number; readonly asked: number } {
   const questions = questionsOf(state)

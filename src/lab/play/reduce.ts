@@ -23,12 +23,14 @@ export function startPlay(lesson: Lesson, until: number | null = null, shuffle: 
     revealed: new Set(),
     notice: null,
     meddled: [],
+    dataChanges: [],
     until,
   }
 }
 
 /** A question that was left open, and never answered before. */
 const NO_CHOICE = -1
+const MOST_DATA_CHANGES = 3
 
 export function reducePlay(state: PlayState, input: PlayInput): Move {
   const { phase } = state
@@ -38,7 +40,8 @@ export function reducePlay(state: PlayState, input: PlayInput): Move {
     case 'go-on':
       return goOn(state, input.changes)
     case 'typed':
-      return phase.kind === 'doing' ? within(state, { ...phase, typed: true, told: false }) : still(state)
+      if (phase.kind === 'doing') return within(state, { ...phase, typed: true, told: false })
+      return still(input.writes === undefined ? state : withDataChange(state, `typed \`${input.writes}\``))
     case 'as-it-is':
       return phase.kind === 'changed' ? run(keptChanges(state, phase.changes), phase.at) : still(state)
     case 'retry':
@@ -159,7 +162,7 @@ function goOn(before: PlayState, changes: Changes | null): Move {
       if (!phase.typed && !phase.told) return within(state, { ...phase, told: true })
       return endTodo(keptChanges(state, changes), phase)
     case 'failed':
-      return leave(state, phase.at)
+      return leave(unfinished(state, phase.at), phase.at)
     case 'turn':
       return phase.shown ? within(state, phase, { type: 'do-turn' }) : within(state, { ...phase, shown: true })
     case 'opening':
@@ -196,6 +199,18 @@ function keptChanges(state: PlayState, changes: Changes | null): PlayState {
   return changes === null ? state : { ...state, meddled: [...new Set([...state.meddled, ...changes.words])] }
 }
 
+/** The newest few: they have to fit above the failure. */
+function withDataChange(state: PlayState, words: string): PlayState {
+  return { ...state, dataChanges: [...state.dataChanges.filter((one) => one !== words), words].slice(-MOST_DATA_CHANGES) }
+}
+
+/** The student goes on after a step that failed. Later steps may miss what its other commands would have done. */
+function unfinished(state: PlayState, at: number): PlayState {
+  const part = state.lesson.parts[at]
+  const isCutShort = state.blocks.get(at)?.steps.some(({ status }) => status === 'waiting') === true
+  return isCutShort && part?.kind === 'lab' ? withDataChange(state, `went on without the rest of "${part.heading}"`) : state
+}
+
 function run(state: PlayState, at: number): Move {
   const blocks = new Map(state.blocks).set(at, { status: 'running', steps: stepsOf(state.lesson.parts[at]), result: null })
   return within({ ...noted(state, []), blocks }, { kind: 'running', at }, { type: 'run', at })
@@ -222,8 +237,8 @@ function retry(state: PlayState): Move {
 function rebuild(state: PlayState, plan: Rebuild): Move {
   const blocks = new Map([...state.blocks].filter(([at]) => at < plan.to))
   const phase: Phase = { kind: 'rebuilding', plan, what: plan.fresh ? 'a fresh cluster' : 'the set-up', done: 0, of: 1, leftMs: 0 }
-  const meddled = plan.fresh ? [] : state.meddled
-  return within({ ...noted(state, []), blocks, meddled }, phase, { type: 'rebuild', ...plan })
+  const own = plan.fresh ? { meddled: [], dataChanges: [] } : {}
+  return within({ ...noted(state, []), blocks, ...own }, phase, { type: 'rebuild', ...plan })
 }
 
 function rebuilt(state: PlayState, failed: number | null): Move {
@@ -280,14 +295,14 @@ function withResult(state: PlayState, at: number, result: CaseResult): PlayState
 function ended(state: PlayState, { at, result, changes = null }: Extract<PlayInput, { type: 'block-ended' }>): Move {
   if (state.phase.kind !== 'running' || state.phase.at !== at) return still(state)
   if (result.status !== 'passed') return within(keptChanges(state, changes), { kind: 'failed', at, explained: false })
-  return leave(mends(state.lesson.parts[at]) ? { ...state, meddled: [] } : state, at)
+  return leave(undoneBy(state, state.lesson.parts[at]), at)
 }
 
-/** What the student broke is whole again after such a block. */
-function mends(part: LabPart | undefined): boolean {
-  return (
-    part?.kind === 'lab' && part.role.kind !== 'todo' && part.steps.some(({ command: { name } }) => name === 'recover' || name === 'reset')
-  )
+/** What the student broke is whole again after a `recover`. After a `reset` the data are new, too. */
+function undoneBy(state: PlayState, part: LabPart | undefined): PlayState {
+  const names = part?.kind === 'lab' && part.role.kind !== 'todo' ? part.steps.map(({ command }) => command.name) : []
+  if (names.includes('reset')) return { ...state, meddled: [], dataChanges: [] }
+  return names.includes('recover') ? { ...state, meddled: [] } : state
 }
 
 /** Past the block: its predictions may be seen now. A todo is followed by its judgement at once. */
@@ -315,7 +330,7 @@ function mended(state: PlayState, lines: readonly string[], whole: boolean): Mov
   if (phase.kind !== 'mending') return still(state)
   if (whole) {
     const move = run(state, phase.at)
-    return { ...move, state: noted(move.state, ['Undone by:', ...lines]) }
+    return { ...move, state: noted(move.state, ['The lab undid your changes before this step:', ...lines]) }
   }
   const changes: Changes = { words: ['left something that could not be undone'], commands: null }
   return within(noted(state, lines, 'warn'), { kind: 'changed', at: phase.at, changes })

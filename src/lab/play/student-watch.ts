@@ -7,14 +7,14 @@ import { faultChange } from '../faults.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/ast.ts'
 import { parseLine } from '../language/parse.ts'
-import { innermost } from '../language/which-command.ts'
+import { changesNothing, innermost, wordOf } from '../language/which-command.ts'
 import { pause } from '../scope.ts'
 import type { Named } from '../session.ts'
 import type { Answer, LabEvent } from '../types.ts'
 import { type Changes, changesBetween, followed, type Standing } from './standing.ts'
 import { standingOf } from './standing-of.ts'
 
-/** Other words that change what stands, or what names mean: the rest only asks, or writes data, which is the student's own affair. */
+/** Other words that change what stands, or what names mean: the rest only asks, or writes data, which nobody puts back. */
 const MEDDLING: ReadonlySet<string> = new Set([
   'chaos',
   'load',
@@ -235,4 +235,11 @@ function commandIn({ language: { mode, modes } }: Lab, text: string): ParsedComm
 
 function meddles(command: ParsedCommand): boolean {
   return faultChange(command) !== null || MEDDLING.has(command.name)
+}
+
+const DATA: ReadonlySet<string> = new Set(['put', 'append', 'del', 'cas', 'add', 'mul', 'resolve', 'mode-data'])
+
+export function writesData(lab: Lab, text: string): boolean {
+  const command = commandIn(lab, text)
+  return command !== null && DATA.has(command.name) && !changesNothing(wordOf(command))
 }

@@ -108,6 +108,8 @@ export interface PlayState {
   readonly notice: Notice | null
   /** What the student did to the cluster and the lab went on with, to be read after "you": `killed n3`. */
   readonly meddled: readonly string[]
+  /** The same for what no `recover` undoes: the student's own writes, and steps that did not run to their end. */
+  readonly dataChanges: readonly string[]
   /** The heading that `--until` named; null when the lesson begins at its begin. */
   readonly until: number | null
 }
@@ -117,8 +119,8 @@ export type PlayInput =
   | { readonly type: 'opened' }
   /** An empty Enter. `changes`: what the student did to the faults that the lab left in force, null for nothing. */
   | { readonly type: 'go-on'; readonly changes: Changes | null }
-  /** A command of the student's. */
-  | { readonly type: 'typed' }
+  /** A command of the student's. `writes`: the command, if it changes stored data. */
+  | { readonly type: 'typed'; readonly writes?: string }
   | { readonly type: 'as-it-is' }
   | { readonly type: 'retry' }
   | { readonly type: 'explain' }

@@ -1,6 +1,7 @@
 /** A block of a lesson: its commands, ticked one by one. What is only checked or named stands behind one row, and a task of the student's in its words. */
 
 import { ellipsize, printable } from '../../lab/execute/text-width.ts'
+import { forPeople } from '../../lab/language/answers.ts'
 import type { LabBlock } from '../../lab/language/lab-types.ts'
 import { isBookkeeping } from '../../lab/language/which-command.ts'
 import { stepsOf } from '../../lab/play/reduce.ts'
@@ -37,9 +38,13 @@ export function blockRows(block: LabBlock, progress: BlockProgress | undefined, 
   const rows: Row[] = []
   let focus: number | null = null
   const taken = untilFailed(known, progress)
-  for (const group of groupsOf(untilTurn(taken), look.open)) {
+  const groups = groupsOf(untilTurn(taken), look.open)
+  for (const [at, group] of groups.entries()) {
     if (group.some(({ status }) => status !== 'waiting')) focus = rows.length
-    rows.push(...groupRows(group, look, progress === undefined))
+    // Who reads a task types it at once, and the commands before it would not have run.
+    const isEarly = group[0]?.yours === true && groups.slice(0, at).some((before) => before.some(({ status }) => status !== 'passed'))
+    if (isEarly) rows.push([span(`${MARGIN}${playSign('dot', style)} after that you get a task`, 'dim')])
+    else rows.push(...groupRows(group, look, progress === undefined))
   }
   const left = known.length - taken.length
   if (left > 0)
@@ -62,7 +67,7 @@ function untilTurn(steps: readonly StepProgress[]): readonly StepProgress[] {
 const onlyLooks = ({ command, yours }: StepProgress): boolean => yours !== true && isBookkeeping(command)
 
 /** Checks that follow one another are one group, until a comment says something new; any other command is a group of its own. */
-function groupsOf(steps: readonly StepProgress[], open: boolean): readonly (readonly StepProgress[])[] {
+export function groupsOf(steps: readonly StepProgress[], open: boolean): readonly (readonly StepProgress[])[] {
   const groups: StepProgress[][] = []
   for (const step of steps) {
     const last = groups.at(-1)
@@ -106,11 +111,12 @@ function checkRows(group: readonly StepProgress[], look: BlockLook, next: boolea
   return [fitRow(told, columns), ...(wrong === undefined ? [] : stepRows(wrong, look))]
 }
 
-/** `$old is n2`, or before that `names $old`. */
+/** `$old is n2`, or before that `saves leader as $old`. */
 function nameOf(command: string, answer: readonly string[], status: StepProgress['status']): readonly string[] {
   const told = answer[0]?.replace(/^ok\b ?/, '') ?? ''
   if (told !== '') return [told]
-  return status === 'passed' ? [] : [`names $${/^let\s+(\S+)/.exec(command)?.[1] ?? ''}`]
+  const [, name = '', meant = ''] = /^let\s+([^\s=]+)\s*=?\s*(.*)/.exec(command) ?? []
+  return status === 'passed' ? [] : [`saves ${meant} as $${name}`]
 }
 
 function todoRows(progress: BlockProgress | undefined, columns: number, style: Style): readonly Row[] {
@@ -124,6 +130,7 @@ function stepRows({ command, status, answer }: StepProgress, { columns, style }:
   const look = stepLooks[status]
   // What `set` answers is what was typed.
   const told = answer
+    .map((line) => (status === 'failed' ? forPeople(line) : line))
     .map((line) => printable(line.replace(/^ok\b,? ?/, '').replace(/; undo: .*$/, '')))
     .filter((line) => line !== '' && command !== `set ${line}`)
   const tone = status === 'failed' ? 'bad' : 'dim'

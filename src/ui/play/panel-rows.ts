@@ -5,6 +5,7 @@ import type { LabBlock } from '../../lab/language/lab-types.ts'
 import { PACE_MS } from '../../lab/play/estimate.ts'
 import { countsOf, playCommand } from '../../lab/play/lesson.ts'
 import { playLine } from '../../lab/play/lessons.ts'
+import { knowsAnswers } from '../../lab/play/questions.ts'
 import { retryFrom } from '../../lab/play/reduce.ts'
 import { holdsTodo } from '../../lab/play/solution.ts'
 import type { Outcome, Phase, PlayState } from '../../lab/play/types.ts'
@@ -116,10 +117,9 @@ function failedRows(
   const why = result?.why ?? 'it did not pass'
   const from = state.lesson.parts[retryFrom(state.lesson, at)] as LabBlock | undefined
   const keys = `Enter goes on · r Enter tries again from "${from?.heading ?? ''}" on a fresh cluster · e Enter ${explained ? 'hides' : 'explains'}`
+  const own = [...state.meddled, ...state.dataChanges]
   return [
-    ...(state.meddled.length === 0
-      ? []
-      : inlineRows(`Before this step you ${listed(state.meddled)}.`, columns, { ...style, colour: true }, 'warn')),
+    ...(own.length === 0 ? [] : inlineRows(`Before this step you ${printable(listed(own))}.`, columns, { ...style, colour: true }, 'warn')),
     ...hang(`${playSign('failed', style)} `, inlineRows(printable(why), columns - 2, { ...style, colour: true }, 'bad'), 'bad'),
     ...(explained && result !== null ? explainRows(result, columns, style) : []),
     ...inlineRows(wordsIn(keys, style), columns, { ...style, colour: true }, 'accent'),
@@ -182,8 +182,9 @@ export function doneLines(state: PlayState, next: Outcome['next'], at: 'prompt' 
   const { steps, of, right, learnt, asked } = countsOf(state)
   const atLast = learnt > right ? ` at first, ${learnt} at the end` : ''
   const [other] = state.lesson.otherModes
+  const judged = knowsAnswers(state) ? `, ${right} of ${asked} predictions right${atLast}` : '. Your teacher marks the predictions'
   return [
-    `${steps} of ${of} steps passed${asked === 0 ? '' : `, ${right} of ${asked} predictions right${atLast}`}.`,
+    `${steps} of ${of} steps passed${asked === 0 ? '' : judged}.`,
     ...(learnt < asked && !holdsTodo(state) ? ['Not learnt yet: a question is still open. Play the lesson again to answer it.'] : []),
     ...(other === undefined
       ? []

@@ -96,6 +96,10 @@ export class PlayGuide implements Guide {
     return name === null ? null : VIEW_KEYS[name]
   }
 
+  get takesDigits(): boolean {
+    return this.#player.state.phase.kind === 'asking'
+  }
+
   get keys(): string {
     this.#catchUp()
     const { phase, notice } = this.#player.state

@@ -65,7 +65,8 @@ function tipIn({ scene, state, done, guide }: Model, hidden: number, { ascii }: 
   if (filter !== '' && state.focus !== 'filter') return `only what has: ${filter} · / changes it, Esc there shows everything`
   if (hidden > 0 && state.view === '1') return `${ascii ? '^' : '↑'} ${hidden} more row${hidden === 1 ? '' : 's'} above: PgUp`
   if (guide === null) return tipOf(scene, done)
-  return state.view !== '1' && state.view === guide.view ? `the lesson shows view ${state.view}; 1 shows the servers` : ''
+  if (state.view === '1' || state.view !== guide.view) return ''
+  return `the lesson shows view ${state.view}${guide.takesDigits === true ? '' : '; 1 shows the servers'}`
 }
 
 export function frameOf(model: Model, size: Area, style: Style): Frame {

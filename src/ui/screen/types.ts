@@ -49,6 +49,8 @@ export interface Guide {
   readonly ghost: string | null
   /** The digit of the view that it wants in sight now; null for none. */
   readonly view?: string | null
+  /** A digit answers a question now, and chooses no view. */
+  readonly takesDigits?: boolean
   /** For the bottom row: `Enter runs the next step · e explains`. */
   readonly keys: string
   /** A key on an empty prompt. True: it was for the guide, the prompt shall not have it. */

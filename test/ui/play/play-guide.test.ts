@@ -7,6 +7,7 @@ import { BlockDraft } from '../../../src/lab/suites/block.ts'
 import type { LabEvent } from '../../../src/lab/types.ts'
 import type { CaseResult } from '../../../src/report/result.ts'
 import type { Key } from '../../../src/ui/keys.ts'
+import { doneLines } from '../../../src/ui/play/panel-rows.ts'
 import { type Played, PlayGuide } from '../../../src/ui/play/play-guide.ts'
 import { rowWidth, type Style } from '../../../src/ui/style.ts'
 import { lessonFrom } from '../../lab/play/playing.ts'
@@ -190,7 +191,7 @@ test('ctrl-c stops a block that runs, and is nothing to the guide at any other t
 test('a failed block says why and what can be done; e shows expected, actual, witness and the last events', () => {
   const { player, guide, rows } = guided(...wrong)
   expect(rows().slice(-5)).toEqual([
-    '✗ expect linearizable: fail expected: it is',
+    '✗ expect linearizable: fail: expected it is',
     '  invalid',
     'Enter goes on · r Enter tries again from',
     '"Second" on a fresh cluster · e Enter',
@@ -225,6 +226,22 @@ test('a step that failed names first what the student had changed before it', ()
   expect(told[before + 1]).toMatch(/^✗ expect linearizable/)
 })
 
+test('a step that failed names the writes of the student, and an earlier step that did not run to its end', () => {
+  const { player, rows } = guided(...answered, { type: 'typed', writes: 'put city Paris' }, { type: 'go-on', changes: null })
+  player.take({ type: 'block-ended', at: FIRST, result: failed })
+  expect(rows()).toContain('Before this step you typed put city Paris.')
+  player.take({ type: 'go-on', changes: null }, { type: 'go-on', changes: null }, { type: 'block-ended', at: SECOND, result: failed })
+  expect(rows().join(' ')).toContain('Before this step you typed put city Paris and went on without the rest of "First".')
+  player.take({ type: 'retry' })
+  expect(player.state.dataChanges).toEqual([])
+})
+
+test('a handout has no answers, so its last lines call no prediction wrong', () => {
+  const handout = lessonFrom('---\nmode: raft\n---\n```predict\nWhich?\n- [ ] one\n- [ ] two\n```\n```lab todo a\n```\n')
+  expect(doneLines(startPlay(handout), null, 'prompt')).toEqual(['0 of 1 steps passed. Your teacher marks the predictions.'])
+  expect(doneLines(startPlay(LESSON), null, 'prompt')[0]).toBe('0 of 2 steps passed, 0 of 1 predictions right.')
+})
+
 const TASK = lessonFrom(`---
 title: T
 mode: raft
@@ -253,8 +270,12 @@ function tasked(...inputs: readonly PlayInput[]) {
 test('a task hides the command until the student asks for it, and what follows until it is done', () => {
   const line = TASK.parts[BLOCK]?.kind === 'lab' ? (TASK.parts[BLOCK].steps[2]?.line ?? 0) : 0
   const { player, guide, rows } = tasked()
-  expect(rows().slice(2)).toEqual(['  ❯ names $old · names $t', '  ▸ Your turn: Kill the leader.', '', 'Enter runs this step.'])
-  player.take({ type: 'go-on', changes: null }, { type: 'turn-begun', at: BLOCK, line })
+  const waiting = ['  ❯ saves leader as $old · saves term as $t', '  · after that you get a task']
+  expect(rows().slice(2)).toEqual([...waiting, '', 'Enter runs this step.'])
+  player.take({ type: 'go-on', changes: null })
+  for (const before of [line - 3, line - 2]) player.take({ type: 'step-ended', at: BLOCK, line: before, passed: true, answer: ['ok'] })
+  player.take({ type: 'turn-begun', at: BLOCK, line })
+  expect(rows()).toContain('  ▸ Your turn: Kill the leader.')
   expect(guide.keys).toBe('type the command · Enter shows it')
   expect(guide.ghost).toBeNull()
   expect(guide.line('kill n9')).toBe(false)
