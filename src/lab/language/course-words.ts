@@ -2,9 +2,11 @@
 import type { Term } from '../../modes/mode.ts'
 
 export interface CourseWord extends Term {
+  /** Other names for the same thing. */
+  readonly also?: readonly string[]
   readonly example: string
-  /** As `play` takes it. */
-  readonly lesson: string
+  /** As `play` takes it; null where no lesson shows the word. */
+  readonly lesson: string | null
 }
 
 export const COURSE_WORDS: readonly CourseWord[] = [
@@ -16,6 +18,7 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'election',
+    also: ['leader-election'],
     means: 'the servers choose a new leader by votes, because they do not hear the old one',
     example: 'the leader is killed; half a second later another server leads',
     lesson: 'election/first-leader',
@@ -28,12 +31,14 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'partition',
+    also: ['network-partition'],
     means: 'the network is cut: servers on one side do not hear those on the other side',
     example: 'partition n1 n2 | n3 n4 n5',
     lesson: 'dynamo/cap',
   },
   {
     word: 'cap',
+    also: ['cap-theorem'],
     means: 'while the network is cut, a store can refuse requests, or answer with values that may be old. It cannot avoid both',
     example: 'Raft mode refuses, Dynamo mode answers',
     lesson: 'dynamo/cap',
@@ -58,12 +63,14 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'linearizable',
+    also: ['linearizability'],
     means: 'the store looks as if there were one copy: once a write is confirmed, every later read shows it or a newer one',
     example: 'after "put city Oslo" answers ok, nobody reads an older city',
     lesson: 'election/minority-reads',
   },
   {
     word: 'eventual-consistency',
+    also: ['eventually-consistent'],
     means: 'copies may differ for a while, and become equal when no more writes come',
     example: 'two halves of the servers take writes apart, and meet again',
     lesson: 'dynamo/two-halves',
@@ -82,6 +89,7 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'last-writer-wins',
+    also: ['lww', 'last-write-wins'],
     means: 'of two values the one with the later time stamp stays, and the other one is gone',
     example: 'a clock that is an hour ahead wins for an hour',
     lesson: 'dynamo/lww-loses',
@@ -100,6 +108,7 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'shard',
+    also: ['sharding'],
     means: 'a part of the data that has its own servers',
     example: 'keys a to m on three servers, n to z on three others',
     lesson: 'sharded/one-group-more',
@@ -124,12 +133,14 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'state-machine',
+    also: ['replicated-state-machine'],
     means: 'a store that does the same commands in the same order has the same result on every server',
     example: 'first + 100, then × 1.1 makes 1,210 of 1,000 on each of them',
     lesson: 'clients/bank',
   },
   {
     word: 'durable',
+    also: ['durability'],
     means: 'written to the disk so that it is there after the power was gone',
     example: 'a write that was confirmed survives a power cut',
     lesson: 'storage/power-cut',
@@ -148,6 +159,7 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'happened-before',
+    also: ['happens-before'],
     means: 'one event can have caused another one: a chain of messages leads from the first to the second',
     example: 'a message is sent before it is received',
     lesson: 'clocks/later-is-not-after',
@@ -166,29 +178,497 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'load-balancing',
+    also: ['load-balancer'],
     means: 'one process gets all requests, and gives each to one of several servers',
     example: 'four servers take jobs in turn',
     lesson: 'jobs/in-turn',
   },
   {
     word: 'mapreduce',
+    also: ['map-reduce'],
     means: 'servers each work on a part of the input (map), and then combine the results for each key (reduce)',
     example: 'four servers count the letters of one text',
     lesson: 'mapreduce/count',
   },
   {
     word: 'byzantine',
+    also: ['byzantine-fault'],
     means: 'a server does not only stop: it says something wrong, or different things to different servers',
     example: 'one server votes twice in the same term',
     lesson: 'byzantine/votes-twice',
   },
+  {
+    word: 'majority',
+    means: 'more than half of the nodes: two majorities always have a node in common',
+    example: 'three of five, or three of four',
+    lesson: 'failures/how-many-failures',
+  },
+  {
+    word: 'consistency',
+    also: ['strong-consistency', 'consistent'],
+    means: 'in CAP, the store looks as if there were one copy: after a write is confirmed, every later read sees it',
+    example: 'one side of a cut confirms Bergen, so the other side must not answer Oslo',
+    lesson: 'dynamo/cap',
+  },
+  {
+    word: 'availability',
+    means: 'every request that reaches a running server gets an answer that is not an error',
+    example: 'in Dynamo mode both sides of a cut take writes, if each has two servers',
+    lesson: 'dynamo/cap',
+  },
+  {
+    word: 'safety',
+    means: 'a promise that something bad never happens',
+    example: 'no two servers decide differently',
+    lesson: 'log/four-properties',
+  },
+  {
+    word: 'liveness',
+    means: 'a promise that something good happens in the end',
+    example: 'every server that does not crash decides',
+    lesson: 'log/four-properties',
+  },
+  {
+    word: 'validity',
+    means: 'a value that is decided was proposed by somebody',
+    example: 'if Ada and Grace ask for the seat, it does not go to Linus',
+    lesson: 'log/four-properties',
+  },
+  {
+    word: 'integrity',
+    means: 'a server decides once, and does not change its decision',
+    example: 'entry 7 stays the same after a restart',
+    lesson: 'log/four-properties',
+  },
+  {
+    word: 'agreement',
+    means: 'no two servers decide differently',
+    example: 'committed entry 7 is the same write on all five servers',
+    lesson: 'log/four-properties',
+  },
+  {
+    word: 'termination',
+    means: 'every server that does not crash decides in the end',
+    example: 'a slow follower gets entry 7 too, only later',
+    lesson: 'log/four-properties',
+  },
+  {
+    word: 'flp',
+    also: ['flp-impossibility'],
+    means: 'if delays have no limit and one server may crash, no deterministic consensus algorithm always comes to an end',
+    example: 'Raft never decides wrongly, but with very slow links it may elect no leader',
+    lesson: 'network/no-bounds',
+  },
+  {
+    word: 'synchronous',
+    means: 'a network is synchronous if the delay of a message has a known limit',
+    example: 'every message arrives within 50 ms, so a longer silence means a crash',
+    lesson: 'network/no-bounds',
+  },
+  {
+    word: 'asynchronous',
+    means: 'a network is asynchronous if the delay of a message has no limit',
+    example: 'a silent server may be dead, or only slow',
+    lesson: 'network/no-bounds',
+  },
+  {
+    word: 'partial-synchrony',
+    also: ['eventually-synchronous', 'partially-synchronous'],
+    means: 'the delay of messages has a limit, but only from some unknown time on',
+    example: 'Raft elects a leader when the links are fast again',
+    lesson: 'network/no-bounds',
+  },
+  {
+    word: 'paxos',
+    also: ['multi-paxos'],
+    means: 'a consensus algorithm, older than Raft: a value is chosen when a majority accepts the same numbered proposal',
+    example: 'three of five servers accept proposal 7, so every later proposal has its value',
+    lesson: null,
+  },
+  {
+    word: 'two-phase-commit',
+    also: ['2pc'],
+    means: 'a coordinator asks all servers to prepare a transaction, and commits it only if all say yes',
+    example: 'two banks both book a transfer, or neither does',
+    lesson: null,
+  },
+  {
+    word: 'transaction',
+    means: 'several reads and writes that count as one: all of them happen, or none',
+    example: 'take 10 from one account and add 10 to another',
+    lesson: null,
+  },
+  {
+    word: 'raft',
+    means: 'a consensus algorithm in which an elected leader copies its log to the other servers',
+    example: 'five servers go on while any three of them can talk to each other',
+    lesson: 'election/first-leader',
+  },
+  {
+    word: 'leader',
+    means: 'the server that was elected to take the writes and to put them in order',
+    example: 'n3 gets three of five votes, and leads',
+    lesson: 'election/first-leader',
+  },
+  {
+    word: 'follower',
+    means: 'a server that copies what the leader sends, and votes',
+    example: 'n3 leads, and the four others follow',
+    lesson: 'election/first-leader',
+  },
+  {
+    word: 'candidate',
+    means: 'a server that heard no leader for a while and asks the others for their votes',
+    example: 'n2 begins term 4 and votes for itself',
+    lesson: 'election/first-leader',
+  },
+  {
+    word: 'term',
+    means: 'a number that grows with each election; each term has one leader at most',
+    example: 'the leader of term 3 hears of term 4, and becomes a follower',
+    lesson: 'election/first-leader',
+  },
+  {
+    word: 'heartbeat',
+    means: 'a small message that a server sends again and again, to show that it is alive',
+    example: 'the heartbeats of the leader stop, and an election begins',
+    lesson: 'election/first-leader',
+  },
+  {
+    word: 'election-timeout',
+    means: 'how long a follower waits without a word of a leader before it tries to become one',
+    example: 'each server draws a time between 300 and 600 ms',
+    lesson: 'election/split-vote',
+  },
+  {
+    word: 'split-vote',
+    means: 'several candidates share the votes, so that none has a majority',
+    example: 'two votes for n1 and two for n2, of four',
+    lesson: 'election/split-vote',
+  },
+  {
+    word: 'pre-vote',
+    means: 'a server first asks whether it could win, and begins an election only if a majority says yes',
+    example: 'a server that was cut off comes back, and the leader stays',
+    lesson: 'election/old-leader-returns',
+  },
+  {
+    word: 'check-quorum',
+    means: 'a leader that has heard no majority for an election timeout stops leading',
+    example: 'the leader is cut off, and becomes a follower by itself',
+    lesson: 'election/leader-steps-down',
+  },
+  {
+    word: 'lease-refusal',
+    means: 'a server ignores requests for votes while it hears a leader',
+    example: 'a removed server asks for votes, and nobody follows it',
+    lesson: 'membership/removed-server-disturbs',
+  },
+  {
+    word: 'read-index',
+    also: ['readindex'],
+    means: 'before it answers a read, the leader asks a majority whether it still leads',
+    example: 'a leader that slept learns of the new one, and gives no old value',
+    lesson: 'election/sleeping-leader',
+  },
+  {
+    word: 'lease',
+    means: 'a right that ends by itself after some time, unless it is renewed',
+    example: 'the holder of a lock dies, and later another client gets the lock',
+    lesson: 'coordination/lock-and-fencing',
+  },
+  {
+    word: 'log',
+    also: ['replicated-log'],
+    means: 'the list of all writes in their order, of which each server keeps a copy',
+    example: 'entry 7 says that city is Oslo, entry 8 that it is Bergen',
+    lesson: 'log/life-of-an-entry',
+  },
+  {
+    word: 'entry',
+    also: ['entries', 'log-entry'],
+    means: 'one row of the log, most often a write',
+    example: 'entry 7 says that city is Oslo',
+    lesson: 'log/life-of-an-entry',
+  },
+  {
+    word: 'commit',
+    also: ['committed', 'commit-index'],
+    means: 'an entry is committed when it is final: every later leader will have it',
+    example: 'three of five servers have the leader’s new entry on disk, and the client hears ok',
+    lesson: 'log/life-of-an-entry',
+  },
+  {
+    word: 'snapshot',
+    means: 'a copy of the whole store at one entry of the log, so that the entries up to it can be deleted',
+    example: 'a server that is far behind gets one snapshot, and not all the old entries',
+    lesson: 'log/snapshot-straggler',
+  },
+  {
+    word: 'learner',
+    means: 'a server that gets the log and does not vote',
+    example: 'a new server catches up first, and votes afterwards',
+    lesson: 'membership/grow-and-shrink',
+  },
+  {
+    word: 'joint-consensus',
+    means: 'while the list of servers changes, a decision needs a majority of the old list and of the new one',
+    example: 'from three servers to five: two of the three, and three of the five',
+    lesson: 'membership/grow-and-shrink',
+  },
+  {
+    word: 'rolling-restart',
+    means: 'the servers are restarted one after the other, so that the store goes on working',
+    example: 'n2 is stopped only when n1 is back and has caught up',
+    lesson: 'failures/rolling-restart',
+  },
+  {
+    word: 'idempotent',
+    also: ['idempotence', 'idempotency'],
+    means: 'doing it twice has the same effect as doing it once',
+    example: '"put city Oslo" is idempotent, and "add visits 1" is not',
+    lesson: 'clients/ask-again',
+  },
+  {
+    word: 'exactly-once',
+    means: 'a request counts one time, because the client asks until it gets an answer and the server knows repeats',
+    example: '"add visits 1" is sent until ok comes, and visits grows by one',
+    lesson: 'clients/retries-once',
+  },
+  {
+    word: 'session',
+    means: 'the servers remember the last request of a client and its answer, so that a repeat is not done again',
+    example: 'request 4 comes twice, and gets the same answer twice',
+    lesson: 'clients/retries-once',
+  },
+  {
+    word: 'compare-and-set',
+    also: ['compare-and-swap'],
+    means: 'a write that happens only if the key still has the value that the client names',
+    example: 'two clients try to change a seat from free to sold, and one succeeds',
+    lesson: 'clients/seat',
+  },
+  {
+    word: 'deterministic',
+    means: 'the same input always gives the same result',
+    example: 'counting letters is deterministic, and drawing a random number is not',
+    lesson: 'mapreduce/not-a-function',
+  },
+  {
+    word: 'concurrent',
+    means: 'two events are concurrent if neither happened before the other',
+    example: 'two clients write, and neither has heard of the other’s write',
+    lesson: 'clocks/later-is-not-after',
+  },
+  {
+    word: 'wall-clock',
+    means: 'the clock that tells the time of day, which may be wrong and may jump',
+    example: 'by the clocks of two servers, a message arrives before it was sent',
+    lesson: 'clocks/received-before-sent',
+  },
+  {
+    word: 'round-trip',
+    means: 'the way of a question to another server and of its answer back',
+    example: '20 ms there and 20 ms back make 40 ms',
+    lesson: 'clocks/ask-for-the-time',
+  },
+  {
+    word: 'checksum',
+    also: ['crc'],
+    means: 'a number that is computed from data and kept with them, to notice when they are damaged',
+    example: 'one bit on the disk flips, and the checksum no longer fits',
+    lesson: 'storage/flipped-bit',
+  },
+  {
+    word: 'page-cache',
+    means: 'the memory in which the operating system keeps data of files, also those not yet on the disk',
+    example: 'the power fails, and a write that was only there is gone',
+    lesson: 'storage/power-cut',
+  },
+  {
+    word: 'fsync',
+    means: 'the call that waits until the written data of a file are really on the disk',
+    example: 'a server says ok only after it, so a power cut loses nothing that was confirmed',
+    lesson: 'storage/power-cut',
+  },
+  {
+    word: 'torn-write',
+    means: 'only a part of a record is on the disk, because the power failed while it was written',
+    example: 'the last record of the log ends in the middle',
+    lesson: 'storage/torn-write',
+  },
+  {
+    word: 'primary',
+    also: ['primary-backup'],
+    means: 'the one server that takes writes, and sends them to its backups',
+    example: 'n1 takes the write, and n2 and n3 copy it',
+    lesson: 'primary/async-forgets',
+  },
+  {
+    word: 'backup',
+    means: 'a server that has what the primary wrote, and can take its place',
+    example: 'n1 dies, and n2 becomes the primary',
+    lesson: 'primary/async-forgets',
+  },
+  {
+    word: 'switchover',
+    means: 'a backup is made the primary on purpose, while the old one still runs',
+    example: 'the primary hands over before its machine is repaired',
+    lesson: 'primary/promote-on-purpose',
+  },
+  {
+    word: 'epoch',
+    means: 'a number that grows each time the roles of the servers are changed',
+    example: 'the primary of epoch 2 replaces that of epoch 1',
+    lesson: 'primary/two-primaries',
+  },
+  {
+    word: 'fencing',
+    means: 'the servers refuse what comes from a primary of an earlier epoch',
+    example: 'the old primary wakes up, and no backup takes its writes',
+    lesson: 'primary/two-primaries',
+  },
+  {
+    word: 'read-replica',
+    means: 'a server that is only there to be read, and may show old values',
+    example: 'the seat is sold, and the replica still shows it as free',
+    lesson: 'primary/free-seat',
+  },
+  {
+    word: 'read-your-writes',
+    also: ['read-your-own-writes'],
+    means: 'a client’s reads show what this client wrote before, or something newer',
+    example: 'c1 writes the news, and sees them in its next read',
+    lesson: 'primary/back-in-time',
+  },
+  {
+    word: 'monotonic-reads',
+    also: ['monotonic-read'],
+    means: 'a client never reads an older value than one that it has read before',
+    example: 'after Tuesday it does not read Monday',
+    lesson: 'primary/back-in-time',
+  },
+  {
+    word: 'ring',
+    means: 'a circle of hash values, cut into parts that are called partitions; each part has its servers',
+    example: 'the hash of a key falls into one partition, which n2, n3 and n4 keep',
+    lesson: 'dynamo/first-ring',
+  },
+  {
+    word: 'preference-list',
+    means: 'the servers in the order in which they are asked about a key',
+    example: 'n2, n3 and n4 keep the key, and n5 is next if one is away',
+    lesson: 'dynamo/first-ring',
+  },
+  {
+    word: 'coordinator',
+    means: 'the process that leads one piece of work: it asks the other servers, and collects their answers',
+    example: 'the node that carries out a put in Dynamo mode; the one that gives out tasks in MapReduce',
+    lesson: 'dynamo/eleven-coordinators',
+  },
+  {
+    word: 'sloppy-quorum',
+    means: 'a read or a write counts the first servers that can be reached, even if they do not usually keep the key',
+    example: 'n4 is away, so the answer of n2 counts in its place',
+    lesson: 'dynamo/sloppy-and-hints',
+  },
+  {
+    word: 'hinted-handoff',
+    also: ['hinted-hand-off'],
+    means: 'a server keeps a write for one that is away, and hands it over when that one is back',
+    example: 'n2 keeps a write for n4, and sends it when n4 runs again',
+    lesson: 'dynamo/sloppy-and-hints',
+  },
+  {
+    word: 'hint-storm',
+    means: 'so many kept writes go to a server that is back that its links are full',
+    example: 'messages with hints are not confirmed in time, and are all sent again',
+    lesson: 'dynamo/hint-storm',
+  },
+  {
+    word: 'read-repair',
+    means: 'a read that found an old copy sends the newer one there',
+    example: 'n1 answers Bergen and n2 answers Oslo, the older value, so n2 gets Bergen',
+    lesson: 'dynamo/monotonic',
+  },
+  {
+    word: 'anti-entropy',
+    means: 'servers compare their copies in the background, and send each other what is missing',
+    example: 'a server lost its disk, and gets its keys back though nobody reads them',
+    lesson: 'dynamo/merkle-after-wipe',
+  },
+  {
+    word: 'merkle-tree',
+    also: ['hash-tree'],
+    means: 'a tree of hashes over hashes, with which two servers find what differs without sending everything',
+    example: 'the two top hashes are equal, so no key has to be sent',
+    lesson: 'dynamo/merkle-trees',
+  },
+  {
+    word: 'tombstone',
+    means: 'what a delete leaves, so that an old copy cannot bring the value back',
+    example: 'n3 was away during the delete, and later the tombstone replaces its value',
+    lesson: 'dynamo/deletes-come-back',
+  },
+  {
+    word: 'false-sibling',
+    means: 'an old value that stays beside the value that replaced it',
+    example: 'a vector clock was cut short, and no longer shows which value is the newer one',
+    lesson: 'dynamo/eleven-coordinators',
+  },
+  {
+    word: 'sibling-explosion',
+    means: 'a key gets more and more siblings, because writes add values and do not replace them',
+    example: 'each write adds one more, until the key is too large',
+    lesson: 'dynamo/sibling-explosion',
+  },
+  {
+    word: 'logical-partition',
+    means: 'the servers form two rings that do not know of each other, though the network works',
+    example: 'the same key has one value in each ring',
+    lesson: 'dynamo/two-halves',
+  },
+  {
+    word: 'hot-key',
+    also: ['hot-spot'],
+    means: 'a key that is asked for so often that its servers cannot keep up',
+    example: 'most clients ask for the same key, and more groups do not help',
+    lesson: 'sharded/hot-key',
+  },
+  {
+    word: 'round-robin',
+    means: 'one server after the other, whatever they have to do',
+    example: 'jobs go to n1, n2, n3, and then to n1 again',
+    lesson: 'jobs/in-turn',
+  },
+  {
+    word: 'shuffle',
+    means: 'the step between map and reduce that brings all results for one key to the same worker',
+    example: 'all counts of the letter a go to one worker',
+    lesson: 'mapreduce/count',
+  },
+  {
+    word: 'straggler',
+    means: 'a worker that is so slow that the whole job waits for it',
+    example: 'three workers are done, and the fourth has only begun',
+    lesson: 'mapreduce/straggler',
+  },
 ]
 
+/** Said in the place of a lesson. */
+export const NO_LESSON = 'no lesson shows it, and Splitbrain does not run it'
+
 /** `stale reads`, `stale-read` and `Stale read` are one. */
+export function isWord(asked: string, word: string): boolean {
+  const joined = (text: string): string =>
+    text
+      .trim()
+      .toLowerCase()
+      .replaceAll(/[\s-]+/g, '-')
+  // `fs` is not the plural of `f`.
+  return joined(asked) === joined(word) || (word.length > 1 && joined(asked) === `${joined(word)}s`)
+}
+
 export function courseWord(asked: string): CourseWord | undefined {
-  const word = asked
-    .trim()
-    .toLowerCase()
-    .replaceAll(/[\s-]+/g, '-')
-  return COURSE_WORDS.find((one) => one.word === word || `${one.word}s` === word)
+  return COURSE_WORDS.find(({ word, also = [] }) => [word, ...also].some((name) => isWord(asked, name)))
 }

@@ -2,9 +2,9 @@
 import type { Term } from '../../modes/mode.ts'
 import type { LanguageContext, ModeWords } from './context.ts'
 import { belongsElsewhere, checksOf, modesOf } from './context.ts'
-import { COURSE_WORDS, courseWord } from './course-words.ts'
+import { COURSE_WORDS, type CourseWord, courseWord, NO_LESSON } from './course-words.ts'
 import { COMMON_SUBJECTS } from './expect.ts'
-import { glossaryOf, termOf } from './glossary.ts'
+import { glossaryOf, meaningsIn, termsOf } from './glossary.ts'
 import { inWordsOf } from './lead-words.ts'
 import { HABITS, nearest } from './nearest.ts'
 import { parseLine } from './parse.ts'
@@ -27,7 +27,11 @@ const SCREEN_TOPICS: readonly string[] = ['keys', 'signs', 'views']
 export function helpTopics(context: LanguageContext): string[] {
   const groups = groupsOf(context.mode).map((group) => group.replaceAll(' ', '-'))
   const words = [...wordsOf(context.mode).map(({ word }) => word), ...checksOf(context).map(({ name }) => name)]
-  return [...new Set([...commandsOf(context.mode).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words])]
+  const others = [
+    ...COURSE_WORDS.flatMap(({ also = [] }) => also),
+    ...modesOf(context).flatMap(({ glossary = [] }) => glossary.map(({ word }) => word)),
+  ]
+  return [...new Set([...commandsOf(context.mode).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words, ...others])]
 }
 
 /** Null is the overview. */
@@ -37,7 +41,13 @@ export function helpFor(topic: string | null, context: LanguageContext): Help {
   if (word === 'start') return { ok: true, lines: overview(context.mode) }
   if (word === 'faults') return { ok: true, lines: faultsHelp(context.mode) }
   if (SCREEN_TOPICS.includes(word))
-    return { ok: true, lines: [`on the full screen, ? on an empty line shows ${word}: left and right turn the pages`] }
+    return {
+      ok: true,
+      lines: [
+        `on the full screen, ? on an empty line shows ${word}: left and right turn the pages`,
+        ...termsOf(context.mode, word).map(explained),
+      ],
+    }
   if (word === 'settings') return { ok: true, lines: settingsHelp(context) }
   if (word === 'sets' || word === 'nodesets' || word === 'node sets') return { ok: true, lines: setsHelp(context.mode) }
   const spec = commandsOf(context.mode).find(({ name }) => name === word)
@@ -47,22 +57,29 @@ export function helpFor(topic: string | null, context: LanguageContext): Help {
       lines:
         word === 'expect'
           ? [...commandHelp(spec, context), '', ...subjectsHelp(context)]
-          : [...commandHelp(spec, context), ...lessonOf(word)],
+          : [...commandHelp(spec, context), ...asCourseWord(spec, context)],
     }
   const group = groupsOf(context.mode).find((one) => one === word || one.replaceAll(' ', '-') === word)
   if (group !== undefined) return { ok: true, lines: groupHelp(group, context.mode) }
   if (word === 'words') return { ok: true, lines: columns(wordsOf(context.mode).map(({ word, means }) => [word, means])) }
-  const term = termOf(context, word)
-  const course = courseWord(word)
-  // A check says in its own words what it looks at; what the word means comes first.
-  const isCheck = term !== undefined && checksOf(context).some(({ name }) => name === term.word)
-  if (course !== undefined && isCheck)
-    return { ok: true, lines: [`${course.word}: ${course.means}`, ...taught(word), `check ${term.word} looks for this: ${term.means}`] }
-  const known = term ?? course
-  if (known !== undefined) return { ok: true, lines: [`${known.word}: ${known.means}`, ...taught(word)] }
   const elsewhere = belongsElsewhere(context, word, (mode) => hasCommand(mode, word))
-  if (elsewhere !== undefined) return { ok: true, lines: [elsewhere] }
-  return unknownTopic(word, context)
+  const lines = [...(elsewhere === undefined ? [] : [elsewhere]), ...wordHelp(word, context)]
+  return lines.length > 0 ? { ok: true, lines } : unknownTopic(word, context)
+}
+
+/** The meaning in this mode, else that of a course, else those in other modes; no lines for a word that nobody knows. */
+function wordHelp(word: string, context: LanguageContext): readonly string[] {
+  const course = courseWord(word)
+  const own = termsOf(context.mode, word)
+  const terms = own.length > 0 || course === undefined ? own : [course]
+  const lines = [...terms.map(explained), ...(course === undefined ? [] : [exampleOf(course), lessonOf(course)])]
+  const check = checksOf(context).find(({ name }) => name === word.replaceAll(' ', '-'))
+  if (check === undefined) return lines.length > 0 ? lines : meaningsIn(modesOf(context), word)
+  // A check says in its own words what it looks at; what the word means comes first.
+  if (lines.length === 0) return [`${check.name}: ${check.help}`]
+  if (check.name === 'linearizable') return [...lines, `check ${check.name} looks for this: ${check.help}`]
+  // Other checks only share their name with the word: `availability` is a report, and `queue` is not about the column.
+  return [...lines, 'a check has this name too', `${check.name}: ${check.help}`]
 }
 
 /** The words of the screen, and those of a course that are not among them. */
@@ -71,15 +88,29 @@ function wordsOf(mode: ModeWords): readonly Term[] {
   return [...terms, ...COURSE_WORDS.filter(({ word }) => !terms.some((term) => term.word === word))]
 }
 
-/** An example of a word, and the lesson that shows it. */
-function taught(word: string): readonly string[] {
-  const course = courseWord(word)
-  return course === undefined ? [] : [`  for example: ${course.example}`, ...lessonOf(word)]
+/** For a command whose name is a word of the course too. */
+function asCourseWord({ name }: CommandSpec, context: LanguageContext): readonly string[] {
+  const course = courseWord(name)
+  if (course === undefined) return []
+  // An example that can be typed stands among those of the command.
+  const example = canBeTyped(course.example, context) ? [] : [exampleOf(course)]
+  return [`the word ${explained(course)}`, ...example, lessonOf(course)]
 }
 
-function lessonOf(word: string): readonly string[] {
-  const course = courseWord(word)
-  return course === undefined ? [] : [`  a lesson that shows it: play ${course.lesson}`]
+function explained({ word, means }: Term): string {
+  return `${word}: ${means}`
+}
+
+function exampleOf({ example }: CourseWord): string {
+  return `  for example: ${example}`
+}
+
+function lessonOf({ lesson }: CourseWord): string {
+  return lesson === null ? `  ${NO_LESSON}` : `  a lesson that shows it: play ${lesson}`
+}
+
+function canBeTyped(line: string, { mode, modes }: LanguageContext): boolean {
+  return parseLine(line, modes === undefined ? { mode } : { mode, modes }).ok
 }
 
 function unknownTopic(word: string, context: LanguageContext): Help {
@@ -120,14 +151,15 @@ function faultsHelp(mode: ModeWords): string[] {
   return groups.flatMap((group, at) => [...(at === 0 ? [] : ['']), ...groupHelp(group, mode)])
 }
 
-function commandHelp(spec: CommandSpec, { mode, modes }: LanguageContext): string[] {
+function commandHelp(spec: CommandSpec, context: LanguageContext): string[] {
+  const { mode } = context
   const lines = [...spec.usage, `  ${inWordsOf(mode, spec.help)}`, ...(spec.also === undefined ? [] : [`  ${spec.also}`])]
   if (spec.options.length > 0) lines.push(...columns(spec.options.map((option): [string, string] => [`${option.name}=`, option.help])))
   const course = courseWord(spec.name)
   // `kill leader` is none where nobody leads.
   const examples = [...spec.examples, ...(course === undefined ? [] : [course.example])]
     .map((line) => inWordsOf(mode, line))
-    .filter((line) => parseLine(line, modes === undefined ? { mode } : { mode, modes }).ok)
+    .filter((line) => canBeTyped(line, context))
   if (examples.length > 0) lines.push('for example', ...examples.map((line) => `  ${line}`))
   return lines
 }

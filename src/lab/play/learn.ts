@@ -1,5 +1,7 @@
 /** `learn`: the lessons, and how far one is. */
-import { courseWord } from '../language/course-words.ts'
+import { modes } from '../../modes/registry.ts'
+import { courseWord, NO_LESSON } from '../language/course-words.ts'
+import { meaningsAnywhere } from '../language/glossary.ts'
 import { stateFolder } from '../run/state-folder.ts'
 import { type LessonInfo, lessonLines, lessonList, nextLesson, playLine, someLines, themesOf } from './lessons.ts'
 import { progressFolder, readProgress } from './progress.ts'
@@ -20,12 +22,19 @@ export function learnAbout(
   const lessons = lessonsOf(env)
   const lines = someLines(lessons, themeMeant(lessons, theme), undefined, at)
   if (lines !== null) return { lines }
-  const word = theme === null ? undefined : courseWord(theme)
-  if (word !== undefined)
-    return { lines: [`${word.word}: ${word.means}`, `a lesson that shows it: ${playLine({ name: word.lesson }, at)}`] }
+  const about = theme === null ? [] : wordLines(theme, at)
+  if (about.length > 0) return { lines: about }
   return {
     why: `there is no week or theme ${theme ?? ''}; there are the weeks 1 to 13, and ${themesOf(lessons).filter(Boolean).join(' ')}`,
   }
+}
+
+/** A word of the screen has no lesson of its own, and is still explained. */
+function wordLines(asked: string, at: 'prompt' | 'shell'): readonly string[] {
+  const course = courseWord(asked)
+  if (course === undefined) return meaningsAnywhere([...modes.values()], asked)
+  const { word, means, lesson } = course
+  return [`${word}: ${means}`, lesson === null ? NO_LESSON : `a lesson that shows it: ${playLine({ name: lesson }, at)}`]
 }
 
 /** `elections` is the theme `election`. */

@@ -11,6 +11,11 @@ import { lessonMs } from './estimate.ts'
 import { type LessonProgress, learntOf } from './progress.ts'
 import type { NextLesson } from './types.ts'
 
+/** The width of a terminal that nobody has made larger. */
+const COLUMNS = 80
+/** Under the name of a lesson, and a little further in. */
+const UNDER_NAME = ' '.repeat(12)
+
 export interface LessonInfo {
   /** `election/split-vote` */
   readonly name: string
@@ -145,7 +150,7 @@ export function someLines(
   return [
     ...rows,
     '',
-    `learn 2 shows week 2; learn THEME a theme: ${themesOf(lessons).filter(Boolean).join(' ')}`,
+    ...filled('learn 2 shows week 2; learn THEME a theme:', themesOf(lessons).filter(Boolean), '  '),
     ...whereOneIs(lessons, at),
   ]
 }
@@ -162,15 +167,33 @@ function themeRows(lessons: readonly LessonInfo[], theme: string): readonly stri
 
 function weekRows(lessons: readonly LessonInfo[], title: string, course: readonly Week[]): readonly string[] {
   const coming = course.find((week) => week.title === title)?.coming ?? []
-  const rows = [...rowsOf(lessons.filter(({ week }) => week === title)), ...coming.map((what) => `  coming  ${what}`)]
+  const rows = [
+    ...rowsOf(lessons.filter(({ week }) => week === title)),
+    ...coming.flatMap((what) => filled('  coming ', what.split(' '), UNDER_NAME)),
+  ]
   return rows.length === 0 ? [] : [title, ...rows]
 }
 
 function rowsOf(lessons: readonly LessonInfo[]): readonly string[] {
   const width = Math.max(0, ...lessons.map(({ name }) => name.length))
-  return lessons.map(
-    (lesson) => `${mark(lesson)} ${`${lesson.minutes}`.padStart(2)} min  ${lesson.name.padEnd(width)}  ${lesson.title}${told(lesson)}`,
-  )
+  return lessons.flatMap((lesson) => {
+    const head = `${mark(lesson)} ${`${lesson.minutes}`.padStart(2)} min  `
+    // A long title gives up its column before it takes a second line.
+    const room = Math.min(width, COLUMNS - head.length - 2 - lesson.title.length)
+    return filled(`${head}${lesson.name.padEnd(room)} `, [lesson.title, ...told(lesson)], UNDER_NAME)
+  })
+}
+
+/** Each piece goes behind the one before it, or whole to a new line where it does not fit. */
+function filled(first: string, pieces: readonly string[], indent: string): readonly string[] {
+  const lines: string[] = []
+  let line = first
+  for (const piece of pieces) {
+    const fits = line.length + 1 + piece.length <= COLUMNS
+    if (!fits) lines.push(line.trimEnd())
+    line = fits ? `${line} ${piece}` : `${indent}${piece}`
+  }
+  return [...lines, line]
 }
 
 function whereOneIs(lessons: readonly LessonInfo[], at: 'prompt' | 'shell'): readonly string[] {
@@ -181,10 +204,13 @@ function whereOneIs(lessons: readonly LessonInfo[], at: 'prompt' | 'shell'): rea
   const offer = (one: NonNullable<typeof next>): readonly string[] => {
     const about = `${one.title}, ${lessons.find(({ name }) => name === one.name)?.minutes ?? 0} min`
     // A shell breaks what is longer than its lines in the middle of a word, and the command is long in a clone.
-    return at === 'prompt' ? [`next: ${playLine(one, at)}   (${about})`] : [`next: ${playLine(one, at)}`, `      ${about}`]
+    return at === 'prompt'
+      ? filled(`next: ${playLine(one, at)}  `, [`(${about})`], '      ')
+      : [`next: ${playLine(one, at)}`, `      ${about}`]
   }
   return [
     `${finished.length} of ${lessons.length} finished${open === 0 ? '' : `, and in ${open} of them a question is still open (○)`}`,
+    ...(open === 0 ? [] : ['○ run: played to its end   ✓ learnt: and every question answered rightly']),
     ...(next === null ? [`You have been through all of them. ${toType('splitbrain new FILE')} begins one of your own.`] : offer(next)),
   ]
 }
@@ -205,12 +231,12 @@ function mark({ progress }: LessonInfo): string {
   return isFinished(progress) ? '○' : '·'
 }
 
-function told({ progress }: LessonInfo): string {
-  if (progress === null) return ''
+function told({ progress }: LessonInfo): readonly string[] {
+  if (progress === null) return []
   const { steps, of, right, asked } = progress
   const parts = [
-    ...(isFinished(progress) ? [] : [`${steps} of ${of} steps`]),
+    isLearnt(progress) ? 'learnt' : isFinished(progress) ? 'run' : `${steps} of ${of} steps`,
     ...(asked === 0 ? [] : [`${right} of ${asked} predictions right`]),
   ]
-  return parts.length === 0 ? '' : ` (${parts.join(', ')})`
+  return [`(${parts.join(', ')})`]
 }

@@ -17,4 +17,9 @@ export const glossary: readonly Term[] = [
   { word: 'read-replica', means: 'a server that is only there to be read: no write waits for it, so it may show old values' },
   { word: 'semi-synchronous', means: 'the primary waits for one backup, but not longer than semi-wait; after that it answers alone' },
   { word: 'promote', means: 'make a backup the primary on purpose' },
+  { word: 'last', means: 'the column with the number of the newest entry in the log of a server' },
+  { word: 'joining', means: 'a server that catches up with the primary, and is not a backup yet' },
+  { word: 'replica', means: 'a server that copies the primary only to be read: no write waits for it' },
+  { word: 'waiting', means: 'a server that has not yet heard from the monitor who is what' },
+  { word: 'standby', means: 'a monitor that does not decide now, and can take over from the one that does' },
 ]

@@ -47,4 +47,6 @@ export const glossary: readonly Term[] = [
     word: 'lease',
     means: 'a time in which a majority elects nobody else, so that the leader may answer reads without asking (reads=lease)',
   },
+  { word: 'last', means: 'the column with the number of the newest entry in the log of a server' },
+  { word: 'outsider', means: 'a server that is not a member by its own log: it was removed, or is not added yet' },
 ]

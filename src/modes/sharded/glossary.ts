@@ -1,5 +1,9 @@
 /** The words of sharded mode, in the order in which one would learn them. */
 import type { Term } from '../mode.ts'
+import { glossary as raftGlossary } from '../raft/glossary.ts'
+
+/** Each group runs Raft, so the row of a server has Raft's roles and columns. */
+const RAFT_ROW = ['leader', 'follower', 'candidate', 'pre-candidate', 'learner', 'outsider', 'term', 'last', 'commit', 'applied', 'lag']
 
 export const glossary: readonly Term[] = [
   { word: 'shard', means: 'a part of the keys that one group of servers has' },
@@ -12,4 +16,6 @@ export const glossary: readonly Term[] = [
   { word: 'resharding', means: 'parts move because a group came, went, or had too much' },
   { word: 'fragment', means: 'some of the rows of a table, or some of its columns; each is in one part, and so in one group' },
   { word: 'hot key', means: 'a key that is asked so often that its group cannot keep up; moving it only moves the load' },
+  { word: 'standby', means: 'a controller that does not decide now, and can take over from the one that does' },
+  ...raftGlossary.filter(({ word }) => RAFT_ROW.includes(word)),
 ]

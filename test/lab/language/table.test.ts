@@ -81,10 +81,8 @@ describe('the table of commands', () => {
   it.each(['ring', 'keyfor n1 n2 n3', 'merkle n1 n2'])('%s belongs to the mode that has it', (line) => {
     const [word] = line.split(' ')
     expect(refused(line)).toBe(`column 1: ${word} belongs to dynamo; for a new cluster with it, type: reset mode=dynamo`)
-    expect(helpFor(word ?? null, five)).toEqual({
-      ok: true,
-      lines: [`${word} belongs to dynamo; for a new cluster with it, type: reset mode=dynamo`],
-    })
+    const help = helpFor(word ?? null, five)
+    expect(help.ok && help.lines[0]).toBe(`${word} belongs to dynamo; for a new cluster with it, type: reset mode=dynamo`)
   })
 
   it('a set takes every word that is left, and one where another argument follows', () => {
@@ -134,12 +132,13 @@ describe('help', () => {
   })
 
   it('a word of the screen is explained, by itself and in the list; the mode adds its own', () => {
-    expect(helpFor('Terms', five)).toEqual({ ok: true, lines: [expect.stringMatching(/^term: a number that grows/)] })
-    expect(helpFor('pre vote', five)).toMatchObject({ ok: true, lines: [expect.stringMatching(/^pre-vote: /)] })
+    const taught = [expect.stringMatching(/^ {2}for example: /), expect.stringMatching(/^ {2}a lesson that shows it: play election\//)]
+    expect(helpFor('Terms', five)).toEqual({ ok: true, lines: [expect.stringMatching(/^term: a number that grows/), ...taught] })
+    expect(helpFor('pre vote', five)).toMatchObject({ ok: true, lines: [expect.stringMatching(/^pre-vote: /), ...taught] })
     expect(helpFor('words', five)).toMatchObject({
       lines: expect.arrayContaining([expect.stringMatching(/^ +f +how many nodes may fail/)]),
     })
-    expect(helpFor('term', inDynamo)).toMatchObject({ ok: false })
+    expect(helpFor('term', inDynamo)).toEqual({ ok: true, lines: [expect.stringMatching(/^term: a number that grows/), ...taught] })
   })
 
   it('a check is explained in its own words', () => {

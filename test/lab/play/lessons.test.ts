@@ -77,8 +77,19 @@ test('a lesson that has moved opens by its old name, and whoever has finished it
 
 test('a lesson whose questions were not right at last is run, not learnt', () => {
   const listed = (progress: LessonProgress): string => lessonLines([info('log/a', progress)], []).join('\n')
-  expect(listed({ ...done, right: 0 })).toMatch(/○ .*\n\n1 of 1 finished, and in 1 of them a question is still open \(○\)\nnext: /s)
-  expect(listed({ ...done, right: 0, learnt: 1 })).toMatch(/✓ .*\n\n1 of 1 finished\nYou have been through all/s)
+  expect(listed({ ...done, right: 0 })).toMatch(
+    /○ .*\(run, 0 of 1 predictions right\)\n\n1 of 1 finished, and in 1 of them a question is still open \(○\)\n○ run: .*\nnext: /s,
+  )
+  expect(listed({ ...done, right: 0, learnt: 1 })).toMatch(
+    /✓ .*\(learnt, 0 of 1 predictions right\)\n\n1 of 1 finished\nYou have been through all/s,
+  )
+})
+
+test.each([null, begun, done, { ...done, right: 0 }])('the shipped lessons are listed whole within 80 columns: %j', (progress) => {
+  const lessons = lessonList(new Map()).map((lesson) => ({ ...lesson, progress }))
+  const all = lessonLines(lessons)
+  expect([...all, ...(someLines(lessons, 'dynamo') ?? [])].filter((line) => line.length > 80)).toEqual([])
+  for (const { title } of lessons) expect(all.join('\n')).toContain(title)
 })
 
 test('the next one is what was begun, else the first that is not finished; after a lesson the one behind it', () => {
@@ -110,7 +121,7 @@ test('a prompt shows the week of the next lesson, or the week or theme that is n
     '1 of 3 finished',
     'next: play network/b   (NETWORK/B, 4 min)',
   ])
-  const log = '✓  4 min  log/a  LOG/A (1 of 1 predictions right)'
+  const log = '✓  4 min  log/a  LOG/A (learnt, 1 of 1 predictions right)'
   expect(someLines(lessons, 'log', [])?.slice(0, 2)).toEqual(['The log', log])
   expect(someLines(lessons, '3', [])?.slice(0, 2)).toEqual(['Week 3: The log', log])
   expect(someLines(lessons, 'nets', [])).toBeNull()
@@ -121,7 +132,7 @@ test('the list says by week what is done, how far, how right, what is still to c
   const course = [{ title: 'Week 3: The log', lessons: [], coming: ['Logs that shrink'] }]
   expect(lessonLines([info('log/a', done), info('log/b', begun), info('smoke')], course)).toEqual([
     'Week 3: The log',
-    '✓  4 min  log/a  LOG/A (1 of 1 predictions right)',
+    '✓  4 min  log/a  LOG/A (learnt, 1 of 1 predictions right)',
     '·  4 min  log/b  LOG/B (1 of 3 steps, 0 of 1 predictions right)',
     '  coming  Logs that shrink',
     '',
