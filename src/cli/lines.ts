@@ -2,6 +2,7 @@
 import type { Readable } from 'node:stream'
 import { SAVE_AS_UTF8, wideEncodingOf } from '../lab/suites/read-text.ts'
 import { UsageError } from '../lab/usage-error.ts'
+import { fromWindows1252 } from '../machine/windows-1252.ts'
 
 /** A command holds a value of 64 kB at most. Bytes. */
 const MAX_LINE = 1_000_000
@@ -42,7 +43,7 @@ function lineOf(bytes: Uint8Array, number: number): string {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: number > 1 }).decode(bytes)
   } catch {
-    const shown = new TextDecoder('windows-1252').decode(bytes)
+    const shown = fromWindows1252(bytes)
     if (shown.trimStart().startsWith('#')) return shown
     throw new UsageError(`line ${number} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`)
   }

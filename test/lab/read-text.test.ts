@@ -61,3 +61,8 @@ it('letters that nobody can be sure of are refused in a command', () => {
   )
   expect(() => readLabs({ paths: [path], stdin: null, tags: [] })).toThrow(/keys\.md:6: this line has letters that are not saved as UTF-8/)
 })
+
+it('Windows-1252 has bullets, dashes and curly quotes where Latin-1 has control characters', () => {
+  const bytes = Buffer.from('\x95 [x] \x96 \x97 \x91a\x92 \x93b\x94 \x85 \x80 \x9f \x7f\xa0\xe9', 'latin1')
+  expect(readText(written('windows.md', bytes))).toBe('• [x] – — ‘a’ “b” … € Ÿ \x7f\xa0é')
+})

@@ -3,6 +3,7 @@
  * it is shown as Western Europe has it (Windows-1252), and `foreign` tells whoever wants to be sure.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
+import { fromWindows1252 } from '../../machine/windows-1252.ts'
 
 export type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'one-byte'
 
@@ -64,7 +65,7 @@ export function wideEncodingOf(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | nul
 }
 
 function shownText(bytes: Uint8Array, encoding: Encoding): string {
-  return new TextDecoder(encoding === 'one-byte' ? 'windows-1252' : encoding, { ignoreBOM: true }).decode(bytes)
+  return encoding === 'one-byte' ? fromWindows1252(bytes) : new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes)
 }
 
 /** With a sign for each byte where letters are not certain. */
