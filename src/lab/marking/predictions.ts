@@ -4,6 +4,7 @@ import { readMarkdown } from '../language/markdown.ts'
 import { asSeen } from '../language/plain-line.ts'
 import { readPrediction } from '../language/predict.ts'
 import type { Key } from './key.ts'
+import { asMeant } from './word-processor.ts'
 
 /**
  * By question of the key; what is asked again in the same words has the next answer to them. A question that was put in other words since the
@@ -11,11 +12,11 @@ import type { Key } from './key.ts'
  */
 export function tickedIn(text: string, { predictions }: Pick<Key, 'predictions'>): ReadonlyMap<Prediction, Prediction> {
   const given = readMarkdown(text).flatMap((piece) =>
-    piece.kind === 'fence' && piece.info.split(/\s+/)[0] === 'predict' ? [readPrediction(piece, '', () => {}, true)] : [],
+    piece.kind === 'fence' && piece.info.split(/\s+/)[0]?.toLowerCase() === 'predict' ? [readPrediction(piece, '', () => {}, true)] : [],
   )
   const found = new Map<Prediction, Prediction>()
   const all = [...predictions.values()].flat().sort((a, b) => a.line - b.line)
-  for (const isSame of [sameQuestion, sameChoices]) {
+  for (const isSame of [sameQuestion, sameWords, sameChoices]) {
     for (const asked of all.filter((one) => !found.has(one))) {
       const at = given.findIndex((one) => isSame(one, asked))
       const [answer] = at < 0 ? [] : given.splice(at, 1)
@@ -29,8 +30,12 @@ function sameQuestion(a: Prediction, b: Prediction): boolean {
   return asSeen(a.question) === asSeen(b.question)
 }
 
+function sameWords(a: Prediction, b: Prediction): boolean {
+  return asMeant(a.question) === asMeant(b.question)
+}
+
 function sameChoices(a: Prediction, b: Prediction): boolean {
-  const texts = ({ choices }: Prediction): string => JSON.stringify(choices.map(({ text }) => asSeen(text)).sort())
+  const texts = ({ choices }: Prediction): string => JSON.stringify(choices.map(({ text }) => asMeant(text)).sort())
   return a.choices.length > 0 && texts(a) === texts(b)
 }
 
@@ -43,10 +48,18 @@ function answerTo({ choices }: Prediction, answer: Prediction | undefined): stri
   if (answer === undefined) return 'missing'
   const unclear = answer.choices.find((choice) => choice.unclear !== undefined)?.unclear
   if (unclear !== undefined) return `unclear: a tick is [x], not [${unclear}]`
-  const chosen = answer.choices.filter(({ right }) => right).map(({ text }) => asSeen(text))
-  if (chosen.length === 0) return 'not ticked'
-  const unknown = chosen.find((text) => !choices.some((choice) => asSeen(choice.text) === text))
-  if (unknown !== undefined) return 'wrong: not one of the choices'
+  const ticks = answer.choices.filter(({ right }) => right)
+  if (ticks.length === 0) return 'not ticked'
+  const chosen = ticks.flatMap(({ text }) => choiceFor(text, choices) ?? [])
+  if (chosen.length < ticks.length) return 'wrong: not one of the choices'
   const right = choices.every((choice) => choice.right === chosen.includes(asSeen(choice.text)))
   return `${right ? 'right' : 'wrong'}: ${chosen.join(' and ')}`
+}
+
+/** In the words of the key. Two choices may differ in a capital alone: then only the very same letters say which is meant. */
+function choiceFor(ticked: string, choices: Prediction['choices']): string | null {
+  const texts = choices.map(({ text }) => asSeen(text))
+  if (texts.includes(asSeen(ticked))) return asSeen(ticked)
+  const [only = null, ...others] = texts.filter((text) => asMeant(text) === asMeant(ticked))
+  return others.length === 0 ? only : null
 }

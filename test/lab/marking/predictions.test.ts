@@ -103,3 +103,16 @@ it('a folder is no key', async () => {
   const { readKey } = await import('../../../src/lab/marking/key.ts')
   expect(() => readKey(papers({ 'a.md': KEY, 'b.md': KEY }))).toThrow(/--key takes one lab, and .* is 2/)
 })
+
+it('capitals, quotes and dashes of a word processor change no question and no choice', () => {
+  const ask = (question: string, right: string): string => fence('predict', question, `- [x] ${right}`, '- [ ] nobody', 'because: so')
+  const key = keyText(ask("who can't write?", 'a "leader" - alone...') + TODO)
+  expect(cell(ask('Who can’t write?', 'A “leader” – alone…'), key)).toBe('right: a "leader" - alone...')
+  expect(cell(who('one').replace('Who stops', 'Which one stops').replace('] one', '] One'))).toBe('wrong: one')
+})
+
+it('choices that differ only in a capital stay apart', () => {
+  const ask = (small: string, big: string): string => fence('predict', 'Which?', `- [${small}] ab`, `- [${big}] AB`, 'because: so')
+  const key = keyText(ask('x', ' ') + TODO)
+  expect([cell(ask('x', ' '), key), cell(ask(' ', 'x'), key)]).toEqual(['right: ab', 'wrong: AB'])
+})
