@@ -6,6 +6,7 @@ import { MarksTable } from '../lab/marking/marks-table.ts'
 import type { MarkRow } from '../lab/marking/types.ts'
 import { readTextFile, SAVE_AS_UTF8 } from '../lab/suites/read-text.ts'
 import { UsageError } from '../lab/usage-error.ts'
+import { type Shard, shardText } from '../machine/shard.ts'
 import { exit } from '../report/outcome.ts'
 import { type Context, line } from './context.ts'
 import { writeOutput } from './outputs.ts'
@@ -20,15 +21,20 @@ export class MarksFile {
   /** What the file holds, if nobody else wrote to it. */
   #written = ''
   #problem: string | null = null
+  /** There is something to write: rows, or which part of the class this is. */
   #adds = false
 
-  constructor(context: Context, file: string | null, shape: CsvShape) {
+  constructor(context: Context, file: string | null, shape: CsvShape, shard?: Shard) {
     const stats = file === null ? undefined : statSync(file, { throwIfNoEntry: false })
     this.#context = context
     this.#file = file
     this.#inSteps = file === null || stats === undefined || stats.isFile()
-    const there = file !== null && stats?.isFile() === true ? textOf(file) : ''
+    const there = file !== null && stats?.isFile() === true ? tableText(file) : ''
     this.#table = new MarksTable(file ?? '-', there, shape)
+    if (shard !== undefined && !this.#table.shards.includes(shardText(shard))) {
+      this.#table.shards = [...this.#table.shards, shardText(shard)]
+      this.#adds = true
+    }
     // Excel saves "Unicode text" as UTF-16: rows in UTF-8 behind it would be unreadable, so such a file is written anew.
     this.#written = this.#table.incomplete || (there !== '' && file !== null && readFileSync(file, 'utf8') !== there) ? '' : there
   }
@@ -78,7 +84,8 @@ export class MarksFile {
   }
 }
 
-function textOf(file: string): string {
+/** Of a table that is continued. Throws UsageError where writing it anew could spoil a name. */
+export function tableText(file: string): string {
   const { text, foreign } = readTextFile(file)
   if (foreign) throw new UsageError(`${file} is there already, and its letters are not certain: ${SAVE_AS_UTF8}`)
   return text

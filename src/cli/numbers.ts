@@ -1,7 +1,7 @@
 /** Argument values that are numbers; each refuses with the option's own words. */
 import { InvalidArgumentError } from 'commander'
 import { MOST_NODES } from '../lab/language/settings.ts'
-import type { Shard } from '../machine/shard.ts'
+import { parseShard, type Shard } from '../machine/shard.ts'
 
 function whole(least: number, most: number): (text: string) => number {
   return (text) => {
@@ -20,9 +20,9 @@ export const seedCount = whole(1, 20)
 
 /** `2/5`: the second of five parts. */
 export function shard(text: string): Shard {
-  const [, part = '', of = ''] = /^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? []
-  if (Number(part) < 1 || Number(part) > Number(of)) throw new InvalidArgumentError('a part is written 2/5: the second of five.')
-  return { part: Number(part), of: Number(of) }
+  const part = parseShard(text)
+  if (part === null) throw new InvalidArgumentError('a part is written 2/5: the second of five.')
+  return part
 }
 
 /** Kept as text, for the lab to read as it reads every setting. */

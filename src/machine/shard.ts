@@ -6,6 +6,17 @@ export interface Shard {
   readonly of: number
 }
 
+/** `2/5`, as it is typed and as results record it. */
+export function shardText({ part, of }: Shard): string {
+  return `${part}/${of}`
+}
+
+/** Null for what is no part. */
+export function parseShard(text: string): Shard | null {
+  const [, part = '', of = ''] = /^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? []
+  return Number(part) < 1 || Number(part) > Number(of) ? null : { part: Number(part), of: Number(of) }
+}
+
 /** A part of the numbers from `from` to `to`, both included; null where none is left for it. */
 export function shardOfRange([from, to]: readonly [number, number], { part, of }: Shard): readonly [number, number] | null {
   const count = to - from + 1

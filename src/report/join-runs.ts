@@ -12,6 +12,8 @@ const isRun = fields<RunResult>({
   patience: number,
   suites: list(isKept),
   unwritten: optional(list(text)),
+  shards: optional(list(text)),
+  missing: optional(list(text)),
   ms: number,
 })
 
@@ -21,8 +23,8 @@ export function readRun(source: string): RunResult | null {
   return isRun(run) ? (run as unknown as RunResult) : null
 }
 
-/** By file, as one machine would have run them. They ran at the same time, so the longest counts. */
-export function joinRuns(runs: readonly [RunResult, ...RunResult[]]): RunResult {
+/** By file, as one machine would have run them. They ran at the same time, so the longest counts. `missing`: as in `RunResult`. */
+export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: readonly string[] = []): RunResult {
   const [first] = runs
   const all = (pick: (run: RunResult) => string): string => [...new Set(runs.map(pick))].join(', ')
   const suites = runs.flatMap((run) => run.suites).sort((a, b) => a.round - b.round || (a.file < b.file ? -1 : a.file > b.file ? 1 : 0))
@@ -35,6 +37,8 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]]): RunResult 
     patience: Math.max(...runs.map(({ patience }) => patience)),
     suites,
     ...(unwritten.length === 0 ? {} : { unwritten }),
+    // A result that lacks a part says so to the next join too.
+    ...(missing.length === 0 ? {} : { shards: [...new Set(runs.flatMap((run) => run.shards ?? []))], missing }),
     ms: Math.max(...runs.map(({ ms }) => ms)),
   }
 }

@@ -24,15 +24,31 @@ interface TestCase {
 
 export function toJunit(run: RunResult): string {
   const suites = run.suites.map((suite) => ({ suite, cases: casesOf(suite) }))
-  const all = suites.flatMap(({ cases }) => cases)
+  const missing = (run.missing ?? []).map(missingCase)
+  const all = [...suites.flatMap(({ cases }) => cases), ...missing]
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="splitbrain" ${counts(all)} time="${seconds(run.ms)}">`,
     ...suites.flatMap(({ suite, cases }) => suiteLines(run, suite, cases)),
+    ...missingSuite(missing),
     ...tableSuite(run),
     '</testsuites>',
     '',
   ].join('\n')
+}
+
+/** A CI system that reads only this file must not show green where a machine was lost. */
+function missingSuite(cases: readonly TestCase[]): readonly string[] {
+  if (cases.length === 0) return []
+  return [
+    `  <testsuite name="missing parts" ${counts(cases)} time="0">`,
+    ...cases.flatMap((one) => caseLines(one, 'join')),
+    '  </testsuite>',
+  ]
+}
+
+function missingCase(why: string): TestCase {
+  return { name: why, file: 'result.json', line: 1, seconds: 0, status: 'unknown', type: 'unknown', message: why, body: why }
 }
 
 /** Modes side by side, as text, where some lab ran in several: a suite without cases, since each is counted in its own. */

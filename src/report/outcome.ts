@@ -51,7 +51,11 @@ export function exitOfSuite(suite: SuiteResult): number {
 }
 
 export function exitOfRun(run: RunResult): number {
-  return strongestExit([...run.suites.map(exitOfSuite), ...(run.unwritten === undefined ? [] : [exit.environment])])
+  return strongestExit([
+    ...run.suites.map(exitOfSuite),
+    ...(run.unwritten === undefined ? [] : [exit.environment]),
+    ...(run.missing === undefined ? [] : [exit.unknown]),
+  ])
 }
 
 /** The word a verdict table shows for a suite. */

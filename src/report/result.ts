@@ -128,6 +128,10 @@ export interface RunResult {
   readonly suites: readonly SuiteResult[]
   /** What could not be written, a line each; left out where all was. The verdicts stand all the same. */
   readonly unwritten?: readonly string[]
+  /** Which parts of the labs these are, as in `2/5`; left out for all of them. */
+  readonly shards?: readonly string[]
+  /** Which parts `join` did not get, a line for each split; left out where none is missing. */
+  readonly missing?: readonly string[]
   readonly ms: number
 }
 

@@ -89,5 +89,6 @@ export function verdictTable(run: RunResult): readonly string[] {
   const passed = run.suites.filter((suite) => exitOfSuite(suite) === exit.passed).length
   const patience = run.patience === 1 ? '' : `, patience ${run.patience}`
   const unwritten = (run.unwritten ?? []).map((why) => `${signs.environment} ${why}`)
-  return ['', ...lines, '', ...unwritten, `${passed} of ${run.suites.length} passed in ${duration(run.ms)}${patience}`]
+  const missing = (run.missing ?? []).map((why) => `${signs.unknown} ${why}`)
+  return ['', ...lines, '', ...unwritten, ...missing, `${passed} of ${run.suites.length} passed in ${duration(run.ms)}${patience}`]
 }

@@ -1,11 +1,11 @@
 /** `splitbrain sim`: runs seeds, says what it found, and how to see it again. */
-import { type Shard, shardOfRange } from '../machine/shard.ts'
+import { type Shard, shardOfRange, shardText } from '../machine/shard.ts'
 import type { Mode } from '../modes/mode.ts'
 import { toType } from '../to-type.ts'
 import { runSeeds, type Summary } from './runner.ts'
 import { showMinimised } from './show-minimised.ts'
 import { showMutants } from './show-mutants.ts'
-import { reportOf, type SimReport } from './sim-report.ts'
+import { emptyReport, reportOf, type SimReport } from './sim-report.ts'
 import { type SimResult, simulate } from './simulate.ts'
 
 export interface SimCommandArgs {
@@ -52,7 +52,13 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   }
   if (args.mutants) return showMutants({ ...args, from: whole[0], to: whole[1] }, print)
   const range = args.shard === undefined ? whole : shardOfRange(whole, args.shard)
+  const about = {
+    mode: args.mode.name,
+    bug: args.bug ?? 'none',
+    ...(args.shard !== undefined && { shard: shardText(args.shard), allSeeds: whole.join('..') }),
+  }
   if (range === null) {
+    args.onReport?.(emptyReport(about))
     // Fewer seeds than machines are no mistake.
     print('sim: no seed is left for this part')
     return PASSED
@@ -74,7 +80,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     ...(args.workerFile !== undefined && { workerFile: args.workerFile }),
     onProgress: progress(print, to - from + 1),
   })
-  args.onReport?.(reportOf({ mode: args.mode.name, bug: args.bug ?? 'none', seeds: `${from}..${to}` }, summary))
+  args.onReport?.(reportOf({ ...about, seeds: `${from}..${to}` }, summary))
   for (const result of summary.invalid) explain(args, result, print)
   for (const line of report(summary)) print(line)
   return exitCode(summary)

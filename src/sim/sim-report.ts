@@ -1,6 +1,7 @@
 /** What a range of seeds came to, as `sim --json` writes it: the reports of several machines make one table. */
 import { alignedLines } from '../machine/aligned.ts'
-import { fields, list, number, oneOf, text } from '../stream/shapes.ts'
+import { type Gaps, gapsOf } from '../machine/shard-gaps.ts'
+import { fields, list, number, oneOf, optional, text } from '../stream/shapes.ts'
 import type { Summary } from './runner.ts'
 
 export interface SimReport {
@@ -8,8 +9,11 @@ export interface SimReport {
   readonly mode: string
   /** `none` or a known-bad variant. */
   readonly bug: string
-  /** `A..B`, both included. */
+  /** `A..B`, both included; `none` for a part that no seed was left for. */
   readonly seeds: string
+  /** Which part this is, as in `2/5`, and of which seeds; left out without `--shard`. */
+  readonly shard?: string
+  readonly allSeeds?: string
   readonly done: number
   readonly valid: number
   /** Seeds, as those below. */
@@ -19,7 +23,14 @@ export interface SimReport {
   readonly seconds: number
 }
 
-export function reportOf(about: Pick<SimReport, 'mode' | 'bug' | 'seeds'>, summary: Summary): SimReport {
+type About = Pick<SimReport, 'mode' | 'bug' | 'seeds' | 'shard' | 'allSeeds'>
+
+/** Of a part without a seed: `join` has to hear of it, or it counts as lost. */
+export function emptyReport(about: Omit<About, 'seeds'>): SimReport {
+  return { kind: 'sim', ...about, seeds: 'none', done: 0, valid: 0, invalid: [], thin: [], unknown: [], seconds: 0 }
+}
+
+export function reportOf(about: About, summary: Summary): SimReport {
   const { done, valid, invalid, thin, unknown, seconds } = summary
   return { kind: 'sim', ...about, done, valid, invalid: invalid.map(({ seed }) => seed), thin, unknown, seconds }
 }
@@ -29,6 +40,8 @@ export const isSimReport = fields<SimReport>({
   mode: text,
   bug: text,
   seeds: text,
+  shard: optional(text),
+  allSeeds: optional(text),
   done: number,
   valid: number,
   invalid: list(number),
@@ -36,6 +49,19 @@ export const isSimReport = fields<SimReport>({
   unknown: list(number),
   seconds: number,
 })
+
+/** Each mode, variant and range of seeds is work of its own: a part of one does not stand in for a part of another. */
+export function simGaps(given: readonly { readonly file: string; readonly report: SimReport }[]): readonly Gaps[] {
+  const parts = given.flatMap(({ file, report: { mode, bug, shard, allSeeds } }) =>
+    shard === undefined ? [] : [{ file, shards: [shard], work: `the seeds ${allSeeds} (${bug === 'none' ? mode : `${mode}, ${bug}`})` }],
+  )
+  return [...new Set(parts.map(({ work }) => work))].map((work) =>
+    gapsOf(
+      work,
+      parts.filter((one) => one.work === work),
+    ),
+  )
+}
 
 /** A row for each machine's part, and one for all. */
 export function simTable(reports: readonly SimReport[]): readonly string[] {

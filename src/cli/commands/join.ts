@@ -1,9 +1,11 @@
 /** `splitbrain join RESULTS…`: what several machines did with `--shard`, as one table and one page. */
-import { copyFileSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { copyFileSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, parse } from 'node:path'
 import { EnvironmentFailure, messageOf } from '../../host/failure.ts'
 import { joinMarks } from '../../lab/marking/join-marks.ts'
+import { readText } from '../../lab/suites/read-text.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { type Gaps, gapsOf } from '../../machine/shard-gaps.ts'
 import { joinRuns, readRun } from '../../report/join-runs.ts'
 import { toJson } from '../../report/json.ts'
 import { toJunit } from '../../report/junit.ts'
@@ -13,8 +15,9 @@ import { inRepository, repositoryRoot } from '../../report/repository.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { verdictTable } from '../../report/text.ts'
 import { exitCode } from '../../sim/command.ts'
-import { isSimReport, type SimReport, simTable } from '../../sim/sim-report.ts'
-import { type Context, print, room } from '../context.ts'
+import { isSimReport, type SimReport, simGaps, simTable } from '../../sim/sim-report.ts'
+import { type Context, line, print, room } from '../context.ts'
+import { tableText } from '../marks-file.ts'
 import { checkOutputs, writeOutput } from '../outputs.ts'
 
 export interface JoinFlags {
@@ -31,11 +34,12 @@ export async function joinCommand(context: Context, paths: readonly string[], { 
   const files = paths.map(read)
   const runs = files.flatMap(({ file, text }) => {
     const run = readRun(text)
-    return run === null ? [] : [{ folder: dirname(file), run }]
+    return run === null ? [] : [{ file, folder: dirname(file), run }]
   })
-  const sims = files.flatMap(({ text }) => simOf(text))
+  const simFiles = files.flatMap(({ file, text }) => simOf(text).map((one) => ({ file, report: one })))
+  const sims = simFiles.map((one) => one.report)
   const tables = files.filter(({ text }) => readRun(text) === null && simOf(text).length === 0)
-  const marks = tables.length === 0 ? null : joinMarks(tables)
+  const marks = tables.length === 0 ? null : joinMarks(tables, tableAt(csv))
   if (marks !== null && csv === undefined) throw new UsageError('--csv FILE says where the marks of all students go; - is standard output')
   if (runs.length === 0 && report !== undefined)
     throw new UsageError(`--report makes pages of labs that ran, and there are none in ${paths.join(' ')}`)
@@ -44,29 +48,46 @@ export async function joinCommand(context: Context, paths: readonly string[], { 
   const codes: number[] = []
   const [first, ...others] = runs
   if (first !== undefined) {
-    const run = joinRuns([first.run, ...others.map((one) => one.run)])
+    const { missing, notes } = gapsOf(
+      'the labs',
+      runs.map((one) => ({ file: one.file, shards: one.run.shards ?? [] })),
+    )
+    const run = joinRuns([first.run, ...others.map((one) => one.run)], missing)
     const folders = new Map(runs.flatMap((one) => one.run.suites.map((suite) => [suite, one.folder] as const)))
     if (report !== undefined) await writePages(context, run, folders, report)
     print(people, verdictTable(run))
-    codes.push(exitOfRun(run))
+    codes.push(exitOfRun(run), tell(context, { missing, notes }))
   }
   if (sims.length > 0) {
     print(people, ['', ...simTable(sims)])
-    codes.push(...sims.map(exitCode))
+    codes.push(...sims.map(exitCode), ...simGaps(simFiles).map((gaps) => tell(context, gaps)))
   }
   if (marks !== null && csv !== undefined) {
     if (csv === '-') context.stdout.write(marks.text)
     else writeOutput(csv, marks.text)
     print(people, [`${marks.students} students in one table`])
+    codes.push(tell(context, marks))
   }
   return codes.length === 0 ? exit.passed : strongestExit(codes)
+}
+
+/** Answers the exit code. */
+function tell({ stderr }: Context, { missing, notes }: Gaps): number {
+  for (const text of [...notes, ...missing]) line(stderr, `splitbrain: ${text}`)
+  return missing.length === 0 ? exit.passed : exit.unknown
+}
+
+/** What stands where the marks go. A pipe is not read, and what cannot be written is told by `checkOutputs`. */
+function tableAt(csv: string | undefined): Found | null {
+  if (csv === undefined || csv === '-' || !existsSync(csv) || !statSync(csv).isFile()) return null
+  return { file: csv, text: tableText(csv) }
 }
 
 /** The folder of a report stands for its `result.json`. */
 function read(path: string): Found {
   try {
     const file = statSync(path).isDirectory() ? join(path, 'result.json') : path
-    return { file, text: readFileSync(file, 'utf8') }
+    return { file, text: readText(file) }
   } catch (cause) {
     throw new UsageError(`${path} cannot be read: ${messageOf(cause)}`)
   }

@@ -23,7 +23,7 @@ export async function markCommand(world: Context, solutions: readonly string[], 
   checkOutputs([csv])
   const progress = new ProgressLine(world, csv === '-')
   const { context } = progress
-  const marks = new MarksFile(context, csv === '-' ? null : csv, shapeOf(context, flags))
+  const marks = new MarksFile(context, csv === '-' ? null : csv, shapeOf(context, flags), flags.shard)
   // With data on standard output everything for people goes to the other one.
   const people = csv === '-' ? context.stderr : context.stdout
   const request: MarkRequest = {

@@ -13,6 +13,7 @@ export const COLUMNS = [
   'result',
   'runs',
   'work',
+  'handin',
 ] as const satisfies readonly (keyof MarkRow)[]
 
 export const SEPARATORS = { comma: ',', semicolon: ';', tab: '\t' } as const
@@ -28,7 +29,13 @@ export interface CsvShape {
 const USUAL: CsvShape = { separator: ',', excel: false }
 
 export function toCsv(rows: readonly MarkRow[], shape: CsvShape = USUAL): string {
-  return headOf(shape) + linesOf(rows, shape)
+  return (
+    headOf(shape) +
+    linesOf(
+      rows.map((row) => ({ handin: 1, ...row })),
+      shape,
+    )
+  )
 }
 
 export function headOf({ separator, excel }: CsvShape, columns: readonly string[] = COLUMNS): string {
@@ -62,6 +69,11 @@ const LONGEST = 255
 function cell(text: string, isText: boolean): string {
   if (isText && CONVERTED.test(text) && text.length <= LONGEST) return `=${quoted(text)}`
   return /^[\s'"]*[=+\-@＝＋－＠]/.test(text) ? `'${text}` : text
+}
+
+/** The text of a cell that was written for Excel, or was not. */
+export function plainCell(text: string): string {
+  return /^="(.*)"$/s.exec(text)?.[1]?.replaceAll('""', '"') ?? text
 }
 
 function quoted(text: string): string {

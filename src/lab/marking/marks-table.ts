@@ -1,7 +1,8 @@
 /** The table of marks as it stands in a file, which a second marking continues: nothing that is there is lost. */
 import { dsvFormat } from 'd3-dsv'
 import { UsageError } from '../usage-error.ts'
-import { COLUMNS, type CsvShape, cellsOf, headOf, lineOf, SEPARATORS } from './csv.ts'
+import { COLUMNS, type CsvShape, cellsOf, headOf, lineOf, plainCell, SEPARATORS } from './csv.ts'
+import { type HandIn, handInsOf, mergeHandIns } from './hand-ins.ts'
 import type { MarkRow } from './types.ts'
 
 type Cells = readonly string[]
@@ -9,14 +10,16 @@ type Cells = readonly string[]
 /** What every table of marks has had, in this order. */
 const FIRST = COLUMNS.slice(0, 7)
 
+/** The part of a class stands in the head, as a column without cells: a part may have no student, and so no row. */
+const SHARD_COLUMN = /^shard (\d+\/\d+)$/
+
 export class MarksTable {
   readonly shape: CsvShape
   /** A teacher may have added some. */
-  readonly #columns: readonly string[]
+  #columns: readonly string[]
   #before: readonly Cells[]
   readonly #added: { readonly student: string; readonly cells: Cells }[] = []
-  /** The file has to be written anew before rows can be added: it lacks columns, or an end of line. */
-  readonly incomplete: boolean
+  #incomplete: boolean
 
   /** `text`: what stands in the file, empty for a new one. Throws UsageError for what is no table of marks. */
   constructor(file: string, text: string, shape: CsvShape) {
@@ -27,9 +30,43 @@ export class MarksTable {
     this.shape = separator === null ? shape : { separator, excel: text !== bare }
     const [head = [], ...rows] = separator === null ? [] : dsvFormat(separator).parseRows(bare)
     const missing = COLUMNS.filter((name) => !head.includes(name))
-    this.#columns = [...head, ...missing]
-    this.#before = rows.filter((cells) => cells.some((cell) => cell !== ''))
-    this.incomplete = missing.length > 0 || !text.endsWith('\n')
+    // A teacher's note behind the last name of the head keeps its place: new columns come after it.
+    const width = rows.reduce((most, cells) => Math.max(most, cells.findLastIndex((cell) => cell !== '') + 1), head.length)
+    this.#columns = [...Array.from({ length: width }, (_, at) => head[at] ?? ''), ...missing]
+    const filled = rows.filter((cells) => cells.some((cell) => cell !== ''))
+    this.#before = filled
+    const numbers = new Map(
+      [...this.#handIns().values()].flat().flatMap(({ number, rows: own }) => own.map((cells) => [cells, number] as const)),
+    )
+    this.#before = filled.map((cells) => this.#numbered(cells, numbers.get(cells) ?? 1))
+    this.#incomplete = missing.length > 0 || !text.endsWith('\n')
+  }
+
+  /** The file has to be written anew before rows can be added: it lacks columns, or an end of line. */
+  get incomplete(): boolean {
+    return this.#incomplete
+  }
+
+  /** The parts of a class that were marked into it, as in `2/5`. */
+  get shards(): readonly string[] {
+    return this.#columns.flatMap((name) => SHARD_COLUMN.exec(name)?.[1] ?? [])
+  }
+
+  /** Before rows are added. A column in which somebody wrote stays. */
+  set shards(shards: readonly string[]) {
+    const wanted = new Set(shards.map((shard) => `shard ${shard}`))
+    const stays = this.#columns.map(
+      (name, at) => !SHARD_COLUMN.test(name) || wanted.has(name) || this.#before.some((cells) => (cells[at] ?? '') !== ''),
+    )
+    const fresh = [...wanted].filter((name) => !this.#columns.includes(name))
+    this.#incomplete ||= fresh.length > 0 || stays.includes(false)
+    this.#before = this.#before.map((cells) => cells.filter((_, at) => stays[at]))
+    this.#columns = [...this.#columns.filter((_, at) => stays[at]), ...fresh]
+  }
+
+  /** By student. */
+  get handInCounts(): ReadonlyMap<string, number> {
+    return new Map([...this.#handIns()].map(([student, handIns]) => [student, handIns.length]))
   }
 
   /** `MarkRow.work` of those who need not be marked again. */
@@ -40,20 +77,36 @@ export class MarksTable {
   }
 
   get students(): number {
-    return new Set(this.#before.map((cells) => this.#cell(cells, 'student'))).size
+    return this.#handIns().size
   }
 
-  /** What stands in another table too, by student. Both may have begun as copies of one table, and a block of one work has one row. */
-  take(other: MarksTable): void {
-    const theirs = other.#before.map((cells) => this.#columns.map((name) => cells[other.#columns.indexOf(name)] ?? ''))
-    const order = (one: Cells, next: Cells): number => this.#cell(one, 'student').localeCompare(this.#cell(next, 'student'), 'en')
-    const all = [...this.#before, ...theirs]
-    const best = new Map<string, Cells>()
-    for (const cells of all) {
-      const known = best.get(this.#workKeyOf(cells))
-      if (known === undefined || (this.#isOpen(known) && !this.#isOpen(cells))) best.set(this.#workKeyOf(cells), cells)
+  /**
+   * What stands in another table too, by student. Both may have begun as copies of one table, and a block of one work has one row: ours, unless it is
+   * "not marked". Answers the students for whom the other table has other points in such a row.
+   */
+  take(other: MarksTable): readonly string[] {
+    this.#columns = [...this.#columns, ...other.#columns.filter((name) => !this.#columns.includes(name))]
+    const ours = this.#handIns()
+    const theirs = this.#handIns(other.#before.map((cells) => this.#columns.map((name) => cells[other.#columns.indexOf(name)] ?? '')))
+    const differing = new Set<string>()
+    const mergeRows = (kept: readonly Cells[], offered: readonly Cells[]): readonly Cells[] => {
+      const rows = [...kept]
+      for (const cells of offered) {
+        const at = rows.findIndex((one) => this.#cell(one, 'block') === this.#cell(cells, 'block'))
+        const known = rows[at]
+        if (known === undefined) rows.push(cells)
+        else if (this.#isOpen(cells)) continue
+        else if (this.#isOpen(known))
+          rows[at] = cells.map((cell, column) => (COLUMNS.some((name) => name === this.#columns[column]) ? cell : known[column] || cell))
+        else if (this.#cell(known, 'points') !== this.#cell(cells, 'points')) differing.add(this.#cell(cells, 'student'))
+      }
+      return rows
     }
-    this.#before = all.filter((cells) => this.#cell(cells, 'work') === '' || best.get(this.#workKeyOf(cells)) === cells).sort(order)
+    this.#before = [...new Set([...ours.keys(), ...theirs.keys()])]
+      .sort((a, b) => a.localeCompare(b, 'en'))
+      .flatMap((student) => mergeHandIns(ours.get(student) ?? [], theirs.get(student) ?? [], mergeRows))
+      .flatMap(({ number, rows }) => rows.map((cells) => this.#numbered(cells, number)))
+    return [...differing]
   }
 
   /**
@@ -62,10 +115,13 @@ export class MarksTable {
    */
   add(rows: readonly MarkRow[]): string {
     const certain = new Set(this.#before.filter((cells) => !this.#isOpen(cells)).map((cells) => this.#workKeyOf(cells)))
-    const added = rows
-      .map((row) => ({ student: row.student, cells: cellsOf(row, this.#columns, this.shape.excel) }))
-      .filter(({ cells }) => !certain.has(this.#workKeyOf(cells)))
-    this.#added.push(...added)
+    const from = this.#added.length
+    for (const row of rows) {
+      const cells = cellsOf(row, this.#columns, this.shape.excel)
+      if (!certain.has(this.#workKeyOf(cells)))
+        this.#added.push({ student: row.student, cells: this.#numbered(cells, this.#numberFor(cells)) })
+    }
+    const added = this.#added.slice(from)
     return this.#lines(added.map(({ cells }) => cells))
   }
 
@@ -82,6 +138,34 @@ export class MarksTable {
     return headOf(this.shape, this.#columns) + this.#lines([...before, ...added])
   }
 
+  #handIns(rows: readonly Cells[] = this.#before): ReadonlyMap<string, readonly HandIn<Cells>[]> {
+    const students = new Map<string, Cells[]>()
+    for (const cells of rows) {
+      const student = this.#cell(cells, 'student')
+      students.set(student, [...(students.get(student) ?? []), cells])
+    }
+    const factsOf = (cells: Cells) => ({
+      work: this.#cell(cells, 'work'),
+      block: this.#cell(cells, 'block'),
+      handin: this.#cell(cells, 'handin'),
+      content: JSON.stringify(FIRST.map((name) => this.#cell(cells, name))),
+    })
+    return new Map([...students].map(([student, own]) => [student, handInsOf(own, factsOf)]))
+  }
+
+  /** That of the same work, or the next one of this student. */
+  #numberFor(cells: Cells): number {
+    const student = this.#cell(cells, 'student')
+    const own = [...this.#before, ...this.#added.map((one) => one.cells)].filter((one) => this.#cell(one, 'student') === student)
+    const same = own.find((one) => this.#cell(one, 'work') === this.#cell(cells, 'work'))
+    const numberOf = (one: Cells): number => Number(this.#cell(one, 'handin'))
+    return same !== undefined ? numberOf(same) : Math.max(0, ...own.map(numberOf)) + 1
+  }
+
+  #numbered(cells: Cells, handin: number): Cells {
+    return this.#columns.map((name, at) => (name === 'handin' ? String(handin) : (cells[at] ?? '')))
+  }
+
   /** A block of one work. */
   #workKeyOf(cells: Cells): string {
     return JSON.stringify([this.#cell(cells, 'work'), this.#cell(cells, 'block')])
@@ -92,7 +176,7 @@ export class MarksTable {
   }
 
   #cell(cells: Cells, column: (typeof COLUMNS)[number]): string {
-    return cells[this.#columns.indexOf(column)] ?? ''
+    return plainCell(cells[this.#columns.indexOf(column)] ?? '')
   }
 
   #lines(rows: readonly Cells[]): string {

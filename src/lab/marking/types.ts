@@ -21,6 +21,8 @@ export interface MarkRow {
   readonly runs: string
   /** Tells this work, held against this key, from any other: a second marking leaves out what it finds done. */
   readonly work: string
+  /** Which hand-in of this student, from 1. Only the table knows the earlier ones, so it gives the number. */
+  readonly handin?: number
 }
 
 /** A line of a file that a person wrote, from 1. */

@@ -1,7 +1,7 @@
 /** Many labs, several at once if asked, again and again if asked: the engine behind `splitbrain run`. */
 import { resolve } from 'node:path'
 import { messageOf } from '../../host/failure.ts'
-import { type Shard, shardOf } from '../../machine/shard.ts'
+import { type Shard, shardOf, shardText } from '../../machine/shard.ts'
 import { findMode } from '../../modes/registry.ts'
 import { packageVersion } from '../../package.ts'
 import { exitOfSuite } from '../../report/outcome.ts'
@@ -65,6 +65,7 @@ export async function runLabs(request: RunLabsRequest, report: (event: RunEvent)
     startedAt,
     patience: request.patience,
     ...ran,
+    ...(request.shard === undefined ? {} : { shards: [shardText(request.shard)] }),
     ms: performance.now() - startedMs,
   }
 }

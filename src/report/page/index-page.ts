@@ -20,7 +20,7 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
 <title>${`${passed} of ${plural(run.suites.length, 'lab')} passed`}</title><style>${STYLES}</style></head>
 <body><header><p class="outcome">${sign(toneOf(outcome), outcome)}</p><h1>${passed} of ${run.suites.length} passed in ${duration(run.ms)}</h1>
-<p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p></header>
+<p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p>${(run.missing ?? []).map((why) => html`<p>${why}</p>`)}</header>
 <main><table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th><th scope="col">observed health</th></tr></thead>
 <tbody>${pages.map(({ suite, file }) => {
     const word = wordOfExit(exitOfSuite(suite))

@@ -22,15 +22,15 @@ const line = (changes: Partial<MarkRow>): string => toCsv([row(changes)]).split(
 
 it('a row a student and block below the names of the columns, each ended as RFC 4180 has it', () => {
   expect(toCsv([row({}), row({ points: 0, failed: 'no', seed: null })])).toBe(
-    'student,block,points,of,failed,prediction,seed,result,runs,work\r\nada,crash,2,3,,,7,same,7: 2,w1\r\nada,crash,0,3,no,,,same,7: 2,w1\r\n',
+    'student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\nada,crash,2,3,,,7,same,7: 2,w1,1\r\nada,crash,0,3,no,,,same,7: 2,w1,1\r\n',
   )
 })
 
 it('commas, semicolons, quotes, line ends and outer blanks are quoted', () => {
-  expect(line({ failed: 'a,b' })).toBe('ada,crash,2,3,"a,b",,7,same,7: 2,w1')
-  expect(line({ failed: 'a;b' })).toBe('ada,crash,2,3,"a;b",,7,same,7: 2,w1')
-  expect(line({ failed: 'say "x"' })).toBe('ada,crash,2,3,"say ""x""",,7,same,7: 2,w1')
-  expect(line({ failed: ' x' })).toBe('ada,crash,2,3," x",,7,same,7: 2,w1')
+  expect(line({ failed: 'a,b' })).toBe('ada,crash,2,3,"a,b",,7,same,7: 2,w1,1')
+  expect(line({ failed: 'a;b' })).toBe('ada,crash,2,3,"a;b",,7,same,7: 2,w1,1')
+  expect(line({ failed: 'say "x"' })).toBe('ada,crash,2,3,"say ""x""",,7,same,7: 2,w1,1')
+  expect(line({ failed: ' x' })).toBe('ada,crash,2,3," x",,7,same,7: 2,w1,1')
   expect(toCsv([row({ student: 'a\nb' })])).toContain('\r\n"a\nb",crash')
 })
 
@@ -45,14 +45,14 @@ it('for Excel: a byte-order mark, and names that are no numbers, dates or words 
       .split('\r\n')[1]
       ?.split(';')[0] ?? ''
   expect(toCsv([row({ student: 'Zoë' })], { separator: ';', excel: true })).toBe(
-    '\ufeffstudent;block;points;of;failed;prediction;seed;result;runs;work\r\nZoë;crash;2;3;;;"=""7""";same;"=""7: 2""";w1\r\n',
+    '\ufeffstudent;block;points;of;failed;prediction;seed;result;runs;work;handin\r\nZoë;crash;2;3;;;"=""7""";same;"=""7: 2""";w1;1\r\n',
   )
   expect(['007', '3-4', '1e5', 'mar1', '123456789012'].map(excel)).toEqual(
     ['007', '3-4', '1e5', 'mar1', '123456789012'].map((name) => `"=""${name}"""`),
   )
   expect(['ada', 'Marc', '=1+1'].map(excel)).toEqual(['ada', 'Marc', "'=1+1"])
   expect(excel('1",HYPERLINK("x")')).toBe('"=""1"""",HYPERLINK(""""x"""")"""')
-  expect(line({ student: '007' }), 'programs read what is there').toBe('007,crash,2,3,,,7,same,7: 2,w1')
+  expect(line({ student: '007' }), 'programs read what is there').toBe('007,crash,2,3,,,7,same,7: 2,w1,1')
 })
 
 it('semicolons stand where the language has a comma in numbers', () => {

@@ -28,7 +28,7 @@ it('rows are added, and only a row that said "not marked" gives way to a newer o
       .join('\r\n'),
   )
   table.add([row('bob'), row('ada', { work: 'w-new', points: 2 })])
-  const bob = toCsv([row('ada'), row('cem', open), row('ada', { work: 'w-new', points: 2 }), row('bob'), row('dan')])
+  const bob = toCsv([row('ada'), row('cem', open), row('ada', { work: 'w-new', points: 2, handin: 2 }), row('bob'), row('dan')])
   expect(table.text(['ada', 'bob', 'dan'])).toBe(bob)
 })
 
@@ -43,12 +43,12 @@ it('a table of an earlier version, of Excel, or with a column of the teacher’s
   const older = 'student,block,points,of,failed,prediction,seed\r\nada,it,1,2,,,7\r\n'
   const table = new MarksTable('m.csv', older, COMMAS)
   expect([table.incomplete, table.marked.size]).toEqual([true, 0])
-  expect(table.text()).toBe('student,block,points,of,failed,prediction,seed,result,runs,work\r\nada,it,1,2,,,7,,,\r\n')
+  expect(table.text()).toBe('student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\nada,it,1,2,,,7,,,,1\r\n')
   const excel = toCsv([row('007')], { separator: ';', excel: true })
   const same = new MarksTable('m.csv', excel, COMMAS)
   expect([same.text(), same.marked.size]).toEqual([excel, 1])
   const noted = new MarksTable('m.csv', toCsv([row('ada')]).replace(/\r\n/g, ',note\r\n'), COMMAS)
-  expect(noted.add([row('bob')])).toMatch(/,w-bob,\r\n$/)
+  expect(noted.add([row('bob')])).toMatch(/,w-bob,1,\r\n$/)
 })
 
 it('what is no table of marks is left alone', () => {
@@ -61,7 +61,7 @@ it('tables of several machines become one, by student', () => {
     { file: '1.csv', text: one },
     { file: '2.csv', text: two },
   ])
-  expect(joined).toEqual({ text: toCsv([row('ada'), row('bob'), row('cem')]), students: 3 })
+  expect(joined).toEqual({ text: toCsv([row('ada'), row('bob'), row('cem')]), students: 3, missing: [], notes: [] })
 })
 
 it('what stands in several tables is there once, and who was marked in one of them is marked', () => {
@@ -74,6 +74,8 @@ it('what stands in several tables is there once, and who was marked in one of th
     expect(joinMarks(texts.map((text, at) => ({ file: `${at}.csv`, text })))).toEqual({
       text: toCsv([row('ada'), row('cem'), row('dan', open)]),
       students: 3,
+      missing: [],
+      notes: [],
     })
   const older = 'student,block,points,of,failed,prediction,seed\r\nada,it,1,2,,,7\r\n'
   const two = joinMarks([
@@ -81,4 +83,10 @@ it('what stands in several tables is there once, and who was marked in one of th
     { file: '2.csv', text: older.replace('ada', 'bob') },
   ])
   expect(two.students).toBe(2)
+})
+
+it('a note in a column without a name is not lost to a new column', () => {
+  const head = 'student,block,points,of,failed,prediction,seed,result,runs,work'
+  const table = new MarksTable('m.csv', `${head}\r\nada,it,1,2,,,7,same,,w,late\r\n`, COMMAS)
+  expect(table.text()).toBe(`${head},,handin\r\nada,it,1,2,,,7,same,,w,late,1\r\n`)
 })

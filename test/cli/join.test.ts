@@ -1,0 +1,139 @@
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { main } from '../../src/cli/main.ts'
+import type { Rooms } from '../../src/cli/rooms.ts'
+import type { MarkRow } from '../../src/lab/marking/types.ts'
+import { runLabs } from '../../src/lab/suites/run-labs.ts'
+import { raft } from '../../src/modes/raft/raft.ts'
+import { indexPage } from '../../src/report/page/index-page.ts'
+import { runSimCommand } from '../../src/sim/command.ts'
+import { testContext } from './context.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'splitbrain-join-'))
+let count = 0
+const fresh = (): string => join(folder, `file-${++count}`)
+const read = (file: string): string => readFileSync(file, 'utf8')
+function written(text: string): string {
+  const file = fresh()
+  writeFileSync(file, text)
+  return file
+}
+
+async function cli(argv: readonly string[], rooms: Partial<Rooms> = {}) {
+  const test = testContext({ runLabs, indexPage: async (...all) => indexPage(...all), ...rooms })
+  const code = await main(argv, test.context)
+  return { code, stdout: test.stdout, stderr: test.stderr }
+}
+
+/** A table in which these students have one point for this work. */
+async function marked(students: readonly string[], flags: readonly string[] = [], file = fresh(), work = 'w'): Promise<string> {
+  const same = { block: 'it', points: 1, of: 2, failed: null, prediction: '', seed: '7', result: 'same', runs: '' } as const
+  const rows = students.map((student): MarkRow => ({ ...same, student, work: work + student }))
+  const markLabs: Rooms['markLabs'] = async (_, report) => {
+    for (const row of rows) report({ student: row.student, rows: [row], incidents: [], again: [], ms: 1 })
+    return { rows, students: rows.length, code: 0, ms: 1 }
+  }
+  expect((await cli(['mark', 'a.md', '--key', 'k', '--csv', file, ...flags], { markLabs })).code).toBe(0)
+  return file
+}
+
+/** `work:handin` of each row. */
+const handIns = (file: string): readonly string[] =>
+  read(file)
+    .trim()
+    .split('\r\n')
+    .slice(1)
+    .map((line) => line.split(',').slice(9, 11).join(':'))
+
+const RUN = { version: '1', node: 'v20', platform: 'linux', startedAt: '2026', patience: 1, suites: [], ms: 1 }
+const run = (shard?: string, more = {}): string => written(JSON.stringify({ ...RUN, ...(shard && { shards: [shard] }), ...more }))
+
+it('a run records its part, and a missing one is unknown in every result until it is there', async () => {
+  const [part, report] = [fresh(), fresh()]
+  const lab = `${fresh()}.md`
+  writeFileSync(lab, '---\nmode: raft\n---\n```lab\n> status\n```\n')
+  expect((await cli(['run', lab, '--shard', '2/2', '--json', part])).code).toBe(0)
+  const said = 'part 1/2 of the labs is missing'
+  expect(await cli(['join', part, '--report', report])).toMatchObject({ code: 4, stderr: expect.stringContaining(said) })
+  expect(JSON.parse(read(join(report, 'result.json')))).toMatchObject({ exitCode: 4, shards: ['2/2'] })
+  expect(read(join(report, 'junit.xml'))).toContain(`<failure type="unknown" message="${said}`)
+  expect(read(join(report, 'index.html'))).toContain(said)
+  expect((await cli(['join', report])).code).toBe(4)
+  expect(await cli(['join', report, run('1/2')])).toMatchObject({ code: 0, stderr: '' })
+})
+
+it.each([
+  [['1/3'], 4, 'parts 2/3, 3/3 of the labs are missing'],
+  [['1/2', '1/2'], 4, 'part 1/2 of the labs is given more than once'],
+  [['1/2', '2/2', '2/2'], 0, 'part 2/2 of the labs is given more than once'],
+  [['1/2', '2/3'], 4, 'come from different splits'],
+])('the parts %j end with %i', async (shards, code, said) => {
+  expect(await cli(['join', ...shards.map((shard) => run(shard))])).toMatchObject({ code, stderr: expect.stringContaining(said) })
+})
+
+it('results that record no part pass, and a stronger code stands before unknown', async () => {
+  expect(await cli(['join', run(), run()])).toMatchObject({ code: 0, stderr: '' })
+  expect((await cli(['join', run('1/2', { unwritten: ['the disk is full'] })])).code).toBe(3)
+})
+
+it('a part of sim without a seed has a result, and another mode does not stand in for a part', async () => {
+  let report = {}
+  const onReport = (one: object): void => {
+    report = one
+  }
+  await runSimCommand({ mode: raft, seeds: '5', shard: { part: 1, of: 2 }, print: () => {}, onReport })
+  const part = (more = {}): string => written(JSON.stringify({ ...report, ...more }))
+  expect((await cli(['join', part(), part({ shard: '2/2' })])).code).toBe(0)
+  expect(await cli(['join', part(), part({ shard: '2/2', mode: 'dynamo' })])).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('part 2/2 of the seeds 5..5 (raft) is missing'),
+  })
+})
+
+it('a missing part of the marks is named; one without a student, or with nobody new, is not missing', async () => {
+  const [one, all] = [await marked(['ada'], ['--shard', '1/3']), fresh()]
+  const others = [await marked([], ['--shard', '2/3']), await marked([], ['--shard', '3/3'], await marked(['bob']))]
+  expect(await cli(['join', one, '--csv', all])).toMatchObject({ code: 4, stderr: expect.stringContaining('2/3, 3/3 of the marks') })
+  expect(handIns(all)).toEqual(['wada:1'])
+  expect((await cli(['join', all, '--csv', '-'])).code).toBe(4)
+  expect(await cli(['join', one, ...others, '--csv', all])).toMatchObject({ code: 0, stderr: '' })
+  expect(read(all)).toBe(read(await marked(['ada', 'bob'])))
+})
+
+it('a table that is there keeps its rows, corrections and columns; another file is refused', async () => {
+  const text = read(await marked(['ada', 'bob']))
+    .replace('ada,it,1', 'ada,it,2')
+    .replaceAll('\r\n', ',note\r\n')
+  const [all, part, list] = [written(text), await marked(['ada']), written('name,room\n')]
+  expect(await cli(['join', part, '--csv', all])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('other points for the same work of ada'),
+  })
+  expect(read(all)).toBe(text)
+  expect([(await cli(['join', part, '--csv', list])).code, read(list)]).toEqual([2, 'name,room\n'])
+})
+
+it('hand-ins are numbered by mark and by join, and joining again changes nothing', async () => {
+  const twice = await marked(['ada'], [], await marked(['ada', 'bob']), 'x')
+  expect(handIns(twice)).toEqual(['wada:1', 'wbob:1', 'xada:2'])
+  const all = await marked(['ada'], [], fresh(), 'x')
+  const argv = ['join', twice, await marked(['ada'], [], fresh(), 'y'), '--csv', all]
+  expect((await cli(argv)).stderr).toContain('ada has hand-ins in different tables')
+  expect(await cli(argv)).toMatchObject({ code: 0, stderr: '' })
+  expect(handIns(all)).toEqual(['wada:1', 'xada:2', 'yada:3', 'wbob:1'])
+})
+
+it.each([
+  ['student,block,points,of,failed,prediction,seed\r\nada,it,0,2,,,7\r\nada,it,1,2,,,7\r\n', [':1', ':2']],
+  [
+    'student,block,points,of,failed,prediction,seed,result,runs,work\r\nada,it,0,2,,,7,same,,a\r\nada,it,1,2,,,7,same,,b\r\n',
+    ['a:1', 'b:2'],
+  ],
+])('a stored table without the column is continued, and joined as often as one likes', async (text, numbers) => {
+  expect(handIns(await marked(['ada'], [], written(text)))).toEqual([...numbers, 'wada:3'])
+  const argv = ['join', written(text), '--csv', fresh()]
+  for (const _ of [1, 2]) expect(await cli(argv)).toMatchObject({ code: 0, stderr: '' })
+  expect(handIns(argv[3] ?? '')).toEqual(numbers)
+})
