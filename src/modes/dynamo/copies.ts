@@ -7,14 +7,13 @@ import { Graves } from './graves.ts'
 import { Healing } from './healing.ts'
 import type { Cause, Copies, House, StoredRecord } from './house.ts'
 import type { MerkleTree } from './merkle.ts'
-import { Minting } from './minting.ts'
+import { Minting, remembers } from './minting.ts'
 import type { Thing } from './needed.ts'
 import { RecentWrites } from './recent-writes.ts'
 import type { Ring } from './ring/ring.ts'
 import { siblingsOf } from './siblings.ts'
-import { mayBeCut } from './versions/capped.ts'
-import { has, same } from './versions/causality.ts'
-import type { Copy, Dot, Version } from './versions.ts'
+import { same } from './versions/causality.ts'
+import type { Copy, Version } from './versions.ts'
 import { WriteBuffer } from './write-buffer.ts'
 
 interface Partition {
@@ -46,7 +45,7 @@ export class CopyStore implements Copies {
     this.#newTree = newTree
     this.healing = new Healing(house)
     this.#graves = new Graves(house.versioning)
-    this.#minting = new Minting(house.id, (copy, dot) => this.#remembers(copy, dot))
+    this.#minting = new Minting(house.id, (copy, dot) => remembers(copy, dot, house.options))
     this.#buffer = new WriteBuffer(house, (key, copy) => this.#record(key, copy))
   }
 
@@ -193,13 +192,6 @@ export class CopyStore implements Copies {
   }
 
   // -- inside
-
-  /** The last writer's copies have no events at all. */
-  #remembers({ seen }: Copy, dot: Dot): boolean {
-    const { versions, clockCap } = this.#house.options
-    if (versions === 'lww' || has(seen, dot)) return true
-    return versions !== 'dotted' && mayBeCut(seen, dot, clockCap)
-  }
 
   #keep(key: string, copy: Copy, urgent: boolean): number | null {
     assert(

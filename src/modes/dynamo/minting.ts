@@ -4,10 +4,22 @@
  * minted on goes on under the next name.
  */
 import type { EndpointId } from '../../machine/contract.ts'
+import type { DynamoOptions } from './settings.ts'
+import { mayBeCut } from './versions/capped.ts'
+import { has, same } from './versions/causality.ts'
 import type { Copy, Dot } from './versions.ts'
 
 /** Keys of which the last event is remembered; when there are more, all are forgotten at once, and the name with them. */
 const MOST_KEYS = 50_000
+
+/** Whether the next event of an actor may be minted on this copy, when `dot` was its last one. The last writer's copies have no events at all. */
+export function remembers(copy: Copy, dot: Dot, { versions, clockCap }: Pick<DynamoOptions, 'versions' | 'clockCap'>): boolean {
+  if (versions === 'lww' || has(copy.seen, dot)) return true
+  // The paper's clock needs only a number that is new: it claims earlier events of its coordinator anyway.
+  if (versions === 'classic') return mayBeCut(copy.seen, dot, clockCap)
+  // A full clock may have cut the event, or never have seen it. The next number would claim it, and so delete a write that nobody replaced.
+  return copy.versions.some((version) => same(version.dot, dot))
+}
 
 export class Minting {
   readonly #id: EndpointId

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Minting } from '../../../src/modes/dynamo/minting.ts'
+import { Minting, remembers } from '../../../src/modes/dynamo/minting.ts'
 import { has } from '../../../src/modes/dynamo/versions/causality.ts'
 import type { Copy } from '../../../src/modes/dynamo/versions.ts'
 
@@ -12,4 +12,12 @@ it('a repeated write does not make its node forget the newer event: that would b
   expect(minting.nameFor('k', copy(2), 1)).toBe('n1')
   // The copy was lost, and a repair brought an older one.
   expect(minting.nameFor('k', copy(1), 1)).toBe('n1.1.1')
+})
+
+it('one clock for all siblings: a copy whose full clock lacks the last event counts only if it has the value of that event', () => {
+  const dot = { actor: 'n1', n: 15 }
+  const options = { versions: 'merged', clockCap: 2 } as const
+  const without: Copy = { seen: { clock: { n2: 26, n4: 25 }, dots: [] }, versions: [] }
+  expect(remembers(without, dot, options)).toBe(false)
+  expect(remembers({ ...without, versions: [{ dot, clock: {}, value: 'v', op: 'c1.1', wallMs: 0 }] }, dot, options)).toBe(true)
 })
