@@ -14,6 +14,7 @@ describe('the shipped Dynamo', () => {
     [540_295_089, 'a node without a map was asked in the place of another'],
     [540_301_065, 'a wiped node named a former home that had handed over'],
     [696_034_173, 'both founders lost their disks, and only a newcomer had the key'],
+    [509_232_222, 'a source lost its disk in the middle of a session'],
     [41_004_172, 'the only home was wiped while a leaver still had the key'],
   ])('strict reads are fresh under seed %i, where %s', (seed) => {
     expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()
@@ -21,6 +22,7 @@ describe('the shipped Dynamo', () => {
 
   test.each([
     [854_232_737, 'a context had to forget events of two coordinators, and the only copy of a write was lost'],
+    [509_233_106, 'a stand-in minted on a copy whose full clock had never seen its last event'],
     [854_235_487, 'the only question that a home did not answer was too large for one datagram'],
   ])('no rule breaks under seed %i, where %s', (seed) => {
     expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()

@@ -33,6 +33,8 @@ interface Search {
   readonly sinceUs: number
   /** Before this nobody is asked a second time. */
   againUs: number
+  /** Sources that were merged once more, after the last of them had turned out not to be whole. */
+  readonly askedTwice: Set<EndpointId>
 }
 
 export class Incoming {
@@ -147,10 +149,10 @@ export class Incoming {
     this.#witnesses.ask([...keepers].filter((node) => this.#answers(node)))
     for (const partition of wanted) {
       const name = ring.nameOf(partition)
-      const search = this.#searches.get(name) ?? { turn: 0, sinceUs: this.#house.nowUs, againUs: 0 }
+      const search = this.#searches.get(name) ?? { turn: 0, sinceUs: this.#house.nowUs, againUs: 0, askedTwice: new Set() }
       this.#searches.set(name, search)
       this.#giveUp(name, search)
-      this.#beginAnew(name, partition)
+      this.#beginAnew(name, partition, search)
       const sources = this.#reachable(name, search)
       for (const peer of sources.filter((one) => !this.#survey.isOver(one, name))) {
         const names = unasked.get(peer) ?? []
@@ -166,9 +168,10 @@ export class Incoming {
   }
 
   /** Who is to be merged next. Once nobody else can be, those who were not whole themselves: they may be by now. */
-  #reachable(name: string, { againUs }: Search): readonly EndpointId[] {
+  #reachable(name: string, { againUs, askedTwice }: Search): readonly EndpointId[] {
     const arrival = this.#arriving.get(name)
     if (arrival === undefined) return []
+    if (isWithNobody(arrival)) return arrival.sources.filter((node) => !askedTwice.has(node) && this.#answers(node))
     const { nowUs, options } = this.#house
     const { r, n } = options
     const open = missing(arrival).filter((node) => this.#answers(node))
@@ -218,6 +221,7 @@ export class Incoming {
   #merged(name: string, peer: EndpointId, counted: number, misses: readonly EndpointId[] = []): void {
     const known = this.#arriving.get(name)
     if (known === undefined) return
+    if (isWithNobody(known)) this.#searches.get(name)?.askedTwice.add(peer)
     const others = misses.filter((node) => node !== this.#house.id && !known.sources.includes(node))
     const arrival = { ...known, sources: [...known.sources, ...others], merged: new Map([...known.merged, [peer, counted]]) }
     if (missing(arrival).length > 0 || (this.lostDisk && isWithNobody(arrival))) this.#arriving.set(name, arrival)
@@ -226,16 +230,18 @@ export class Incoming {
   }
 
   /**
-   * All who kept it have lost it too. They may all have forgotten a newer map, by which another home still has it. So this node first asks
-   * the homes that it has heard of since, and leaves time for gossip. Only then it takes what it has for all there is.
+   * No source was whole when it was asked. One of them may have been filled since, by another that then lost its disk. Or they have all
+   * forgotten a newer map, by which another home still has it. So this node asks each member again, and the homes that it has heard of since,
+   * and leaves time for gossip. Only then it takes what it has for all there is.
    */
-  #beginAnew(name: string, partition: number): void {
+  #beginAnew(name: string, partition: number, { askedTwice }: Search): void {
     const { membership, id } = this.#house
     const arrival = this.#arriving.get(name)
     if (arrival === undefined || !isWithNobody(arrival)) return
     const unasked = membership.ring.homes(partition).filter((home) => home !== id && !arrival.sources.includes(home))
+    const isSure = arrival.sources.every((node) => askedTwice.has(node) || !membership.ring.members.includes(node))
     if (unasked.length > 0) this.#arriving.set(name, { ...arrival, sources: [...arrival.sources, ...unasked] })
-    else if (this.#isLate(name)) this.#arrived(name)
+    else if (isSure && this.#isLate(name)) this.#arrived(name)
     else return
     this.#persistSoon()
   }

@@ -58,7 +58,8 @@ export class SyncServer {
       const partition = this.#names.find(body.partition)
       const session = readText(body.session, 64)
       if (partition === null || session === undefined) return 'malformed'
-      return this.#admit(`${from} ${session}`) ? make(partition) : 'busy'
+      const reply = this.#admit(`${from} ${session}`) ? make(partition) : 'busy'
+      return typeof reply === 'string' ? reply : { ...reply, body: { ...reply.body, life: this.#house.life } }
     })
   }
 

@@ -28,7 +28,7 @@ export interface SessionGoal {
 
 export type SessionEnd =
   | SyncedWhole
-  | { readonly kind: 'failed'; readonly why: 'silent' | 'map' | 'busy' | 'not-home' | 'partial' | 'malformed' }
+  | { readonly kind: 'failed'; readonly why: 'silent' | 'map' | 'busy' | 'not-home' | 'partial' | 'restarted' | 'malformed' }
 
 /** All that differed when it was looked at has been exchanged. */
 interface SyncedWhole {
@@ -69,6 +69,8 @@ class Session {
   readonly #done: (end: SessionEnd) => void
   readonly #map: string
   #root = ''
+  /** Of the peer, as its first answer said. */
+  #peerLife: unknown = null
   #peerCounts = 0
   #peerMisses: readonly EndpointId[] = []
   #moved = 0
@@ -225,6 +227,9 @@ class Session {
     this.#house.ask(peer, question, PATIENCE_US, (answer) => {
       if (answer === null) return tries > 1 ? this.#ask(type, body, then, tries - 1) : this.#fail('silent')
       if (answer.type === 'sync-refused') return this.#refused(answer.why)
+      this.#peerLife ??= answer.life
+      // It may have lost its disk in between. Then what it said or took before proves nothing about what it has now.
+      if (answer.life !== this.#peerLife) return this.#fail('restarted')
       const own = this.#names.find(partition)
       if (this.#house.membership.ring.digest !== this.#map || own === null) return this.#fail('map')
       then(answer, own)

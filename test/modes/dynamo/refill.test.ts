@@ -55,6 +55,34 @@ describe('a wiped home', () => {
     expect(reads(cluster, key, homes, r)).toEqual(homes.map(() => 'new'))
   })
 
+  it('does not take a source for whole that lost its disk in the middle of their session', () => {
+    const cluster = new DynamoCluster({ nodes: 3, settings: { ...ALONE, r: '1', w: '3' } })
+    cluster.put('n1', 'k', 'v')
+    cluster.partition(['n1', 'n2'], ['n3'])
+    let compared = false
+    cluster.fate = ({ message, from }) => {
+      compared ||= message.type === 'sync-fetch' && from === 'n1'
+      return compared && from === 'n1' ? 'drop' : 'deliver'
+    }
+    cluster.wipe('n1')
+    cluster.restart('n1')
+    cluster.eventually('n1 asks n2 for the key', () => compared)
+    cluster.wipe('n2')
+    cluster.restart('n2')
+    cluster.fate = () => 'deliver'
+    cluster.run(2_000)
+    // n3 confirms the map, and gives no key yet.
+    cluster.fate = ({ message, to }) => (message.type === 'sync-open' && to === 'n3' ? 'drop' : 'deliver')
+    cluster.heal()
+    cluster.run(6_000)
+    cluster.partition(['n1'], ['n2', 'n3'])
+    expect(cluster.get('n1', 'k')?.type).toBe('unmet')
+    cluster.fate = () => 'deliver'
+    cluster.heal()
+    cluster.eventually('all has come', () => cluster.status('n1').incoming === 0)
+    expect(values(cluster.get('n1', 'k'))).toEqual(['v'])
+  })
+
   it('does not count while one of two others is away, however long, and says so; when that is back it does', () => {
     const cluster = new DynamoCluster({ nodes: 3, settings: ALONE })
     const key = cluster.keyFor(cluster.ids)

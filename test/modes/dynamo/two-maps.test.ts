@@ -308,3 +308,27 @@ describe('both founders lose their disks after a third server has joined', () =>
     expect(cluster.put('n1', 'new', 'v')?.type).toBe('done')
   })
 })
+
+it('keys that go from home to home while all three lose their disks in turn are found by the one that was empty all the time', () => {
+  const settings = { r: '1', w: '3', quorum: 'strict', 'anti-entropy': 'off', 'read-repair': 'off', 'hinted-handoff': 'off' }
+  const cluster = new DynamoCluster({ nodes: 3, settings })
+  const comeBackEmpty = (node: string): void => {
+    cluster.wipe(node)
+    cluster.boot(node, cluster.ids)
+  }
+  for (const key of KEYS) cluster.put('n1', key, 'v')
+  cluster.partition(['n1', 'n2'], ['n3'])
+  for (const node of ['n1', 'n2']) comeBackEmpty(node)
+  cluster.run(2_000)
+  cluster.heal()
+  cluster.partition(['n1'], ['n2', 'n3'])
+  cluster.eventually('n2 has all', () => cluster.status('n2').keys === KEYS.length && cluster.status('n2').uncounted === 0)
+  cluster.heal()
+  cluster.partition(['n1', 'n3'], ['n2'])
+  comeBackEmpty('n3')
+  cluster.run(8_000)
+  expect(KEYS.filter((key) => cluster.get('n1', key)?.type === 'done')).toEqual([])
+  cluster.heal()
+  cluster.eventually('n1 counts again', () => cluster.status('n1').uncounted === 0)
+  for (const key of KEYS) expect(values(cluster.get('n1', key)), key).toEqual(['v'])
+})
