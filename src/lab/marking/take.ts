@@ -75,7 +75,9 @@ function ownBlock(own: readonly ExerciseFence[], id: string, file: string, elsew
 /** What `save` writes, and who did not start from the handout, has commands that nobody can tell the blocks of. */
 function commandsElsewhere(text: string): string {
   const fence = readMarkdown(text).find((piece) => piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info))
-  return fence === undefined ? '' : `; the commands in the block of line ${fence.line} count where they stand in the blocks of the handout`
+  if (fence !== undefined) return `; the commands in the block of line ${fence.line} count where they stand in the blocks of the handout`
+  const [first = ''] = text.trim().split('\n', 1)
+  return isCommand(first) ? '; write each command into its block of the handout, behind "> "' : ''
 }
 
 /** Answers that begin otherwise come only from those who read. */
@@ -88,7 +90,7 @@ function unsignedCommand(fence: Fence, file: string): string | null {
   const found = [...stray, ...answers].find(({ text }) => isCommand(text))
   return found === undefined
     ? null
-    : `${placeText({ file, line: found.line })}: a command begins with "> ": write > ${found.text.trim().replace(/^>/, '')}`
+    : `${placeText({ file, line: found.line })}: a command begins with "> ": write > ${found.text.trim().replace(/^[>❯$]\s*/, '')}`
 }
 
 function isCommand(text: string): boolean {

@@ -96,6 +96,8 @@ describe('what cannot be taken', () => {
     const why = (...lines: string[]): string | undefined => take(KEY, both(lines, ['> status'])).refused.get('crash')
     expect(why('> # how?', 'kill n1')).toBe('ada.md:3: a command begins with "> ": write > kill n1')
     expect(why('> put a 1', 'kill n1')).toBe('ada.md:3: a command begins with "> ": write > kill n1')
+    expect(why('❯ kill n1')).toBe('ada.md:2: a command begins with "> ": write > kill n1')
+    expect(take(KEY, 'kill n1\n').refused.get('crash')).toMatch(/; write each command into its block of the handout, behind "> "$/)
     expect(why('>kill n1')).toBe('ada.md:2: a command begins with "> ": write > kill n1')
     expect(why('> # how?', 'kil n1')).toContain('a command begins with "> "')
     expect(why('> get a', 'heal')).toBeUndefined()
