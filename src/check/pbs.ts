@@ -21,6 +21,8 @@ const AT_ONCE = 1 / 3
 /** How far apart the measured and the predicted may be: in P(fresh) at once, and by what part of its time the curve may be late or early. */
 const NEAR_P = 0.05
 const NEAR_T = 0.25
+/** Of a message's mean delay. A wait of that length moves P(fresh) by about a third of what is allowed. */
+const MOST_WAITED = 0.1
 /** Stretches that are tried: 2^(i/STEPS), up to four times as slow or as fast. */
 const STEPS = 16
 /** A read that cannot be stale by the prediction may be by chance, and the other way round. */
@@ -86,9 +88,21 @@ function judge(probes: readonly Probe[], samplesMs: readonly number[], quorum: W
       rows,
     }
   const near = Math.abs(atOnce.measured - atOnce.predicted) <= NEAR_P && Math.abs(stretch - 1) <= NEAR_T
-  return near
-    ? { verdict: 'valid', why: said, witness: [], rows }
-    : { verdict: 'invalid', why: said, witness: someOfThem(probes, aimed), rows }
+  if (near) return { verdict: 'valid', why: said, witness: [], rows }
+  const waitedMs = waitedForProcessorMs(probes, quorum)
+  if (waitedMs <= MOST_WAITED * meanMs) return { verdict: 'invalid', why: said, witness: someOfThem(probes, aimed), rows }
+  const busy = `a read that needs no other server waited ${waitedMs.toFixed(0)} ms in the mean. Your computer may be busy: try longer delays`
+  return { verdict: 'unknown', why: `${said}; but ${busy}`, witness: [], rows }
+}
+
+/**
+ * A message also waits for its sender and its receiver to get a processor, and the delays do not tell that. Reads that the coordinator answers
+ * alone show it: on a quiet machine all of them take about as long as the quickest.
+ */
+function waitedForProcessorMs(probes: readonly Probe[], { r }: WarsQuorum): number {
+  if (r !== 1) return 0
+  const latenciesMs = probes.map(({ read }) => 2 * halfLatencyMs(read))
+  return mean(latenciesMs) - latenciesMs.reduce((least, each) => Math.min(least, each))
 }
 
 /** No one read shows it. These are the least likely: stale although late, or fresh although early. */

@@ -17,6 +17,8 @@ interface Truth {
   readonly meanMs?: number
   /** How long a question or an answer is under way between a client and its coordinator. */
   readonly wayMs?: number
+  /** How long the answer to a read waits for a processor, in the mean. */
+  readonly busyMs?: number
   readonly alwaysFresh?: boolean
   /** Another write beside each, which the reads in question never show, and a last read does. */
   readonly siblings?: boolean
@@ -24,7 +26,14 @@ interface Truth {
 }
 
 /** Writes of W = 1, each read once with R = 1 at a node by chance, some time after it; each under a key of its own, after a first write that is everywhere. */
-function historyOf({ meanMs = MEAN_MS, wayMs = 0, alwaysFresh = false, siblings = false, count = 4_000 }: Truth): HistoryEvent[] {
+function historyOf({
+  meanMs = MEAN_MS,
+  wayMs = 0,
+  busyMs = 0,
+  alwaysFresh = false,
+  siblings = false,
+  count = 4_000,
+}: Truth): HistoryEvent[] {
   const random = seeded('pbs/test')
   const events: HistoryEvent[] = []
   const put = (process: number, key: string, made: string, over: string[], node: string, atMs: number): void => {
@@ -46,7 +55,8 @@ function historyOf({ meanMs = MEAN_MS, wayMs = 0, alwaysFresh = false, siblings 
     const name = fresh ? `c${process}.2` : `c${process}.1`
     const base = { process: process + 1, f: 'get', key, client: 'c0', node: reader }
     events.push({ ...base, type: 'invoke', value: null, time: askedMs * 1e6 })
-    events.push({ ...base, type: 'ok', value: name, time: (askedMs + 2 * wayMs) * 1e6, lineage: { seen: [name] } })
+    const tookMs = 2 * wayMs + (busyMs === 0 ? 0 : exponential(random, busyMs))
+    events.push({ ...base, type: 'ok', value: name, time: (askedMs + tookMs) * 1e6, lineage: { seen: [name] } })
     if (!siblings) continue
     const seen = [`c${process}.2`, `c${process}.3`]
     events.push({ ...base, type: 'invoke', value: null, time: (atMs + 9_000) * 1e6 })
@@ -82,6 +92,14 @@ describe('reads as fresh as the delays predict', () => {
 })
 
 describe('and not', () => {
+  test('a busy computer delays messages unseen: then nobody blames the store', () => {
+    expect(judged({ meanMs: 100, busyMs: 2 }).verdict).toBe('invalid')
+    expect(judged({ meanMs: 100, busyMs: 20 })).toMatchObject({
+      verdict: 'unknown',
+      why: expect.stringContaining('Your computer may be busy'),
+    })
+  })
+
   test.each<[string, Truth]>([
     ['a store twice as slow as its network', { meanMs: 2 * MEAN_MS }],
     ['a store twice as fast', { meanMs: MEAN_MS / 2 }],
