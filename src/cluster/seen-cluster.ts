@@ -6,7 +6,7 @@ import type { NodeExit } from './node-exit.ts'
 import type { Roster } from './roster.ts'
 import { tail } from './tail.ts'
 
-const INSPECT_TIMEOUT_MS = 500
+export const INSPECT_TIMEOUT_MS = 500
 const REFRESH_TIMEOUT_MS = 250
 
 export class SeenCluster {

@@ -119,7 +119,7 @@ async function logs(scope: Scope, command: Extract<LookCommand, { name: 'log' | 
   const { ids } = await nodesOf(scope, command.nodes)
   const lines: string[] = []
   for (const id of ids) {
-    const answer = await run.cluster.inspect(id, { what: 'log', limit: SHOWN })
+    const answer = await run.inspect(id, { what: 'log', limit: SHOWN })
     const entries = entriesOf(answer)
     lines.push(...(ids.length > 1 ? [`${id}:`] : []))
     const first = firstOf(answer)

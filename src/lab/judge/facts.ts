@@ -113,7 +113,7 @@ export type Copy =
 export async function peek({ run }: Scope, id: EndpointId, key: string): Promise<Copy> {
   const state = run.processViews().find((each) => each.id === id)?.state ?? 'dead'
   if (state !== 'live') return { state: 'silent', why: `is ${state}` }
-  const answer = await run.cluster.inspect(id, { what: 'peek', key })
+  const answer = await run.inspect(id, { what: 'peek', key })
   if (typeof answer !== 'object' || answer === null || !('value' in answer)) return { state: 'silent', why: 'does not answer' }
   const hinted = 'hinted' in answer && typeof answer.hinted === 'string' ? answer.hinted : null
   return { state: 'told', value: answer.value === null ? null : String(answer.value), hinted }

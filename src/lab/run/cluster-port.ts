@@ -11,6 +11,6 @@ export function portOf(run: Run): ClusterPort {
     },
     settings: run.settings,
     // A node that has left since it was named answers nothing.
-    inspect: async (node, query) => (run.processViews().some(({ id }) => id === node) ? run.cluster.inspect(node, query) : null),
+    inspect: async (node, query) => (run.processViews().some(({ id }) => id === node) ? run.inspect(node, query) : null),
   }
 }

@@ -2,16 +2,18 @@
  * One running cluster with all that belongs to it: network, clients, load, history, health, run folder. `reset` ends one and
  * opens the next; everything that remembers faults lives here, so a fresh run starts at nothing.
  */
+
 import { randomInt } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import type { Client, LoadPlan } from '../../client/types.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { HealthEvent, HealthWatch } from '../../cluster/health.ts'
+import { INSPECT_TIMEOUT_MS } from '../../cluster/seen-cluster.ts'
 import type { ClusterEvent } from '../../cluster/types.ts'
 import { RunClock } from '../../history/clock.ts'
 import type { Request } from '../../history/types.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../host/failure.ts'
-import type { EndpointId, OperationResult } from '../../machine/contract.ts'
+import type { EndpointId, OperationResult, ProcessQuery } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import { type Random, seeded } from '../../machine/random.ts'
 import { leadWordsOf } from '../../modes/lead-words.ts'
@@ -184,6 +186,11 @@ export class Run {
   async refresh(): Promise<void> {
     const live = this.processViews().filter((view) => view.state === 'live')
     await Promise.all(live.map((view) => this.cluster.refresh(view.id)))
+  }
+
+  /** The machine's answer; null from a node that is not live, or is silent for longer than the lab's patience allows. */
+  inspect(id: EndpointId, query: ProcessQuery): Promise<unknown> {
+    return this.cluster.inspect(id, query, INSPECT_TIMEOUT_MS * this.options.patience)
   }
 
   /** The client of this name; it exists from first mention. */
