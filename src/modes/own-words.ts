@@ -53,8 +53,8 @@ export interface LiveCheckSpec {
   readonly help: string
   /** How long it may take until it is so, once every fault is gone. Milliseconds. */
   withinMs(settings: Settings, nodes: number): number
-  /** Whether it is so now; `why` says what is not, naming node and key, or what was looked at. */
-  look(port: ClusterPort): Promise<{ readonly holds: boolean; readonly why: string }>
+  /** Whether it is so now; `why` says what is not, naming node and key, or what was looked at. `equalNow`: all copies are equal, but not for long enough. */
+  look(port: ClusterPort): Promise<{ readonly holds: boolean; readonly why: string; readonly equalNow?: true }>
 }
 
 /** An operation on data that only this mode has. The language makes a command of it, like `put` and `get`, from nothing but this. */

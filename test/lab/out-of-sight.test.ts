@@ -36,3 +36,9 @@ test('what no copy has is lost, also while something else is broken', async () =
   operation.end({ id: 0, outcome: 'ok', value: 'Ada', attempts: 1, lineage: { made: 'c9.1', over: [] } })
   expect(await lab.check('nothing-lost')).toMatchObject({ verdict: 'invalid', why: expect.stringContaining("c9's put of Ada") })
 })
+
+test('also where the last repair is too young for `converged`', async () => {
+  await must(lab, 'set anti-entropy-every=5m')
+  expect(await lab.check('converged')).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('not quiet for') })
+  expect(await lab.check('nothing-lost')).toMatchObject({ verdict: 'invalid' })
+})

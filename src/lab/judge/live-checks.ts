@@ -37,7 +37,13 @@ export async function judgeLive(run: Run, spec: LiveCheckSpec): Promise<Verdict>
 /** Whether copies that may differ are equal, or come to it in their time. Null of a mode that keeps none. */
 export async function copiesMeet(run: Run): Promise<Verdict | null> {
   const spec = liveCheck(run, 'converged')
-  return spec === undefined ? null : judgeLive(run, spec)
+  if (spec === undefined) return null
+  // A write that none of the equal copies has is lost, however young the last repair is.
+  const look: LiveCheckSpec['look'] = async (port) => {
+    const { holds, why, equalNow = false } = await spec.look(port)
+    return { holds: holds || equalNow, why }
+  }
+  return judgeLive(run, { ...spec, look })
 }
 
 /** What keeps a check from saying more, and what to type so that it can: `faults are in force: n2 dead; type recover, then check again`. Null: nothing. */

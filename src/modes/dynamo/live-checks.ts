@@ -94,8 +94,10 @@ function restless(nodes: readonly NodeView[], seen: readonly Seen[]): string | n
 }
 
 async function converged({ port, ring, members, copies, roots }: Cluster): Promise<Look> {
-  const bad = unequalCopies(ring, copies, show) ?? unequalTrees(ring, roots) ?? (await stillRepairing(port, members))
+  const bad = unequalCopies(ring, copies, show) ?? unequalTrees(ring, roots)
   if (bad !== null) return no(bad)
+  const repair = await stillRepairing(port, members)
+  if (repair !== null) return { ...no(repair), equalNow: true }
   return { holds: true, why: `${plural(keysOf(copies).size, 'key')}: all replicas on ${plural(members.length, 'node')} are equal` }
 }
 

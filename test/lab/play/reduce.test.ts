@@ -145,7 +145,10 @@ test('what the student changed is asked about before the next block, and put bac
   const mending = reducePlay(asked.state, enter)
   expect(mending.effects).toEqual([{ type: 'mend', changes }])
   const whole = reducePlay(mending.state, { type: 'mended', lines: ['> restart n3'], whole: true })
-  expect(whole).toMatchObject({ state: { notice: { lines: ['The lab undid your changes before this step:', '> restart n3'] } }, effects: [{ type: 'run', at: 3 }] })
+  expect(whole).toMatchObject({
+    state: { notice: { lines: ['The lab undid your changes before this step:', '> restart n3'] } },
+    effects: [{ type: 'run', at: 3 }],
+  })
   expect(reducePlay(asked.state, { type: 'as-it-is' }).effects).toEqual([{ type: 'run', at: 3 }])
   const broken = reducePlay(mending.state, { type: 'mended', lines: ['> restart n3', 'fail halted: x'], whole: false })
   expect(reducePlay(broken.state, enter).effects).toEqual([{ type: 'rebuild', to: 3, follow: 'run', fresh: true }])

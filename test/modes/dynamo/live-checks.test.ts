@@ -100,6 +100,7 @@ describe('repairs that do not stop (C4)', () => {
     expect(await look('converged', repaired(4_900))).toEqual({
       holds: false,
       why: 'merkle repaired city on n3 4.9 s ago: not quiet for 10.0 s',
+      equalNow: true,
     })
     expect((await look('placement', repaired(4_900))).holds).toBe(true)
   })
