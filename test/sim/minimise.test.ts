@@ -5,7 +5,6 @@ import { raft } from '../../src/modes/raft/raft.ts'
 import { minimise } from '../../src/sim/minimise.ts'
 import type { Recording } from '../../src/sim/recording.ts'
 import { type SimResult, simulate } from '../../src/sim/simulate.ts'
-import { drawTrial } from '../../src/sim/trials.ts'
 
 const bug = 'commit-minority'
 
@@ -45,12 +44,15 @@ describe('a run that broke a rule', () => {
 })
 
 test('faults that went on until enough was done are all done again before peace', () => {
-  // Here 35 s, where the scenario has 33.
-  const seed = 663_474_090
+  // In one second no seed does enough.
+  const changes = { chaosUs: 1_000_000 }
   const recordings: Recording[] = []
-  expect(simulate({ mode: dynamo, seed, onRecording: (recording) => recordings.push(recording) }).verdict).toBe('valid')
+  const onRecording = (recording: Recording): number => recordings.push(recording)
+  const first = simulate({ mode: dynamo, seed: 12, changes, onRecording })
   const [recorded] = recordings
   if (recorded === undefined) throw new Error('no recording')
-  expect(recorded.peaceUs).toBeGreaterThan(drawTrial(dynamo, seed).scenario.chaosUs)
-  expect(simulate({ mode: dynamo, seed, recorded }).verdict).toBe('valid')
+  expect(first.verdict).toBe('valid')
+  expect(recorded.peaceUs).toBeGreaterThan(2 * changes.chaosUs)
+  expect(simulate({ mode: dynamo, seed: 12, changes, recorded, onRecording }).verdict).toBe('valid')
+  expect(recordings[1]?.peaceUs).toBe(recorded.peaceUs)
 })
