@@ -6,7 +6,7 @@ const MINUTES = Number(process.env.SPLITBRAIN_SOAK_MINUTES ?? 5)
 const MOST_BYTES_AN_ENTRY = 400
 /** Two readings of one process differ by as much for no reason but the garbage collector's moods. */
 const NOISE_BYTES = 4 * 1024 * 1024
-/** Half of what a machine with a load of eleven on its two cores still did; a quiet one does three times as much. */
+/** A quiet machine does three times as much. On a busy one the faults go on until so much is done. */
 const LEAST_ACKNOWLEDGED_A_MINUTE = 10_000
 /** Enough that a hidden kilobyte an entry would stand far above that. */
 const ENTRIES = 60_000
@@ -20,7 +20,7 @@ test(`${MINUTES} minutes of every fault but wipe, a majority kept`, async () => 
   await must(lab, 'load start clients=4 keys=40 rate=600/s mix=put:50,get:30,cas:10,add:10')
   // A process grows until its collector has found its pace, so the first reading comes after a fifth of the time.
   const before = await stretch(MINUTES * 12)
-  const after = await stretch(MINUTES * 48)
+  const after = await stretch(MINUTES * 48, MINUTES * LEAST_ACKNOWLEDGED_A_MINUTE)
   console.log(await must(lab, 'load stop'))
   const acked = acknowledged(lab)
   const entries = after.entries - before.entries
@@ -36,10 +36,11 @@ test(`${MINUTES} minutes of every fault but wipe, a majority kept`, async () => 
   for (const kind of KINDS) expect(seen.confirmed.get(kind) ?? 0, `${kind} happened`).toBeGreaterThanOrEqual(MINUTES)
   for (const bytes of growth) expect(bytes).toBeLessThan(entries * MOST_BYTES_AN_ENTRY + NOISE_BYTES)
 
-  /** Chaos for this long, then what a calm cluster holds. */
-  async function stretch(seconds: number): Promise<{ readonly rss: readonly number[]; readonly entries: number }> {
+  /** Chaos for this long, and until more than `least` operations are acknowledged; then what a calm cluster holds. */
+  async function stretch(seconds: number, least = 0): Promise<{ readonly rss: readonly number[]; readonly entries: number }> {
     await must(lab, `chaos start faults=${KINDS.join(',')} every=1s hold=3s keep=majority`)
     await must(lab, `wait ${seconds}s`)
+    for (let more = 0; more < 2 * seconds && acknowledged(lab) <= least; more += 10) await must(lab, 'wait 10s')
     await must(lab, 'chaos stop')
     await must(lab, 'recover')
     await must(lab, 'wait 5s')
