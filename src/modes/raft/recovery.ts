@@ -24,7 +24,7 @@ export function recover(raft: RaftState, log: readonly Uint8Array[], bulk: reado
   const note = noteAt === 0 ? null : readNoteIn(log[noteAt - 1])
   const series = readBulk(raft, bulk, note)
   if (note !== null) recoverStore(raft, note, series.named)
-  if (series.coming !== null) raft.snapshots.incoming = series.coming
+  if (series.coming?.isSpoiled === false) raft.snapshots.incoming = series.coming
   const entriesFrom = note === null ? 1 : firstKeptAt(log, noteAt, note)
   // Earlier versions let the entries behind the snapshot go if others had replaced them by then.
   const areReplaced = entriesFrom === noteAt && note?.before.index === note?.about.index
@@ -94,7 +94,7 @@ function gather({ number, firstAt, chunks }: Series, about: About): Incoming {
 
 function recoverStore(raft: RaftState, { about, before }: SnapshotNote, named: Incoming | null): void {
   assert(
-    named?.isWhole === true && named.isRight,
+    named?.isWhole === true && !named.isSpoiled,
     `the snapshot up to entry ${about.index} is not whole, and the log begins behind entry ${before.index}`,
   )
   raft.store.restore(partsOf(named.chunks))

@@ -22,8 +22,8 @@ export class Incoming {
   /** Where its first record stands in the `bulk` stream. */
   readonly firstAt: number
   readonly chunks: Uint8Array[] = []
-  /** Of the leader that sent the newest chunk. */
-  term = 0
+  /** Of the leader that sent the newest chunk. Null until one has in this life. */
+  term: number | null = null
   private hash: Digest = EMPTY_DIGEST
 
   constructor(about: About, series: number, firstAt: number) {
@@ -41,9 +41,9 @@ export class Incoming {
     return this.chunks.length === this.about.chunks
   }
 
-  /** Whether its chunks are those that the leader has, and no others. */
-  get isRight(): boolean {
-    return showDigest(this.hash) === this.about.hash
+  /** Whether it has all its chunks, and they are not those that the leader has. */
+  get isSpoiled(): boolean {
+    return this.isWhole && showDigest(this.hash) !== this.about.hash
   }
 }
 
@@ -62,7 +62,7 @@ export function handleSnapshot(raft: RaftState, from: EndpointId, message: Of<'s
     if (raft.bug === 'ack-snapshot-early' && incoming.isWhole) {
       raft.send(from, { type: 'append-reply', term, ok: true, index: about.index, hintIndex: 0, hintTerm: 0, life, lost })
     }
-    if (incoming.isWhole && !incoming.isRight && raft.bug !== 'mix-snapshots') {
+    if (incoming.isSpoiled && raft.bug !== 'mix-snapshots') {
       raft.drop('snapshot-hash')
       raft.snapshots.incoming = null
     }
@@ -111,6 +111,8 @@ export function installWhole(raft: RaftState): void {
   const { incoming } = snapshots
   if (incoming === null || !incoming.isWhole || raft.bulkDurable < raft.bulkPosition) return
   if (raft.role !== 'follower' || leader === null) return
+  // A power cut can take the sender's term, which is in the other stream. The leader may then be an earlier one, with another log.
+  if (incoming.term === null) return
   snapshots.incoming = null
   if (!hasAlready(raft, incoming.about)) install(raft, incoming)
   acknowledge(raft, leader, log.commit)

@@ -223,6 +223,35 @@ describe('getting one', () => {
     again.syncBulk()
     expect(again.peek('k')).toBe('Oslo')
   })
+
+  test('a whole one that outlives the term of its sender is not acknowledged to an earlier leader', () => {
+    const records = disk(2, [1, 2])
+    const node = new Solo({ records })
+    // Entry 9 is of term 1, and was committed only in term 3: the leader of term 2 may have another one there.
+    const all = snapshotOf('Oslo', 9, 1).messages(3)
+    node.hear('n3', ...all)
+    // The power cut takes the record of term 3, and leaves the chunks.
+    const again = new Solo({ records, bulk: node.bulk, incarnation: 2 })
+    const late = again.hear('n2', { type: 'heartbeat', term: 2, commit: 0, round: 1 })
+    expect(said(late, 'append-reply')).toEqual([])
+    expect(again.status).toMatchObject({ term: 2, leader: 'n2', last: 2, snapshot: 0 })
+    const offered = again.hear('n3', ...all.slice(-1))
+    expect(said(offered, 'append-reply')).toMatchObject([{ to: 'n3', message: { term: 3, ok: true, index: 9 } }])
+    expect(again.peek('k')).toBe('Oslo')
+  })
+
+  test('S6: one that was thrown away does not come back with a restart', () => {
+    const node = new Solo({ records: disk(1, [1]) })
+    const right = snapshotOf('Oslo', 9, 1).messages(1)
+    const other = snapshotOf('Rome', 9, 1).messages(1)
+    node.hear('n2', ...right.map((message, i) => ({ ...message, bytes: other[i]?.bytes ?? message.bytes })))
+    const again = new Solo({ records: node.records, bulk: node.bulk, incarnation: 2 })
+    expect(wants(again.hear('n2', ...right.slice(0, 1)))).toEqual([1])
+    expect(again.status).toMatchObject({ snapshot: 0, last: 1 })
+    again.hear('n2', ...right.slice(1))
+    again.syncBulk()
+    expect(again.peek('k')).toBe('Oslo')
+  })
 })
 
 /** Leads with so many entries in its log, the first of which are gone. */
