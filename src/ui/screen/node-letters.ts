@@ -22,9 +22,18 @@ export function beginsCommand(text: string, { complete }: Pick<World, 'complete'
   return word !== '' && complete(word, word.length).candidates.length > 0
 }
 
+/** The keys that somebody may well press right after a letter: those that undo it. */
+const UNDONE_BY: Readonly<Record<string, string>> = { k: 'r', r: 'k', s: 's', p: 'ph', h: 'p' }
+
 /** Whether `text` after the letter makes it the beginning of a line rather than a key. */
-export function goesOn({ char, atMs }: Letter, text: string, world: World): boolean {
-  return beginsCommand(`${char}${text}`, world) || (world.nowMs ?? 0) - atMs < FASTER_THAN_A_HAND_MS
+export function goesOn(letter: Letter, text: string, world: World): boolean {
+  const isFast = (world.nowMs ?? 0) - letter.atMs < FASTER_THAN_A_HAND_MS
+  return isFast || beginsCommand(`${letter.char}${text}`, world) || isMistyped(letter, text)
+}
+
+/** `ksill`: two letters that begin no command and make no sense as two keys. `i` returns to the prompt. */
+function isMistyped({ char, command }: Letter, text: string): boolean {
+  return command !== null && /^[a-z]$/.test(text) && !`i${UNDONE_BY[char] ?? ''}`.includes(text)
 }
 
 /** The command that a letter stands for. */

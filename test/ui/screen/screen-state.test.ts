@@ -142,6 +142,15 @@ describe('Esc', () => {
     expect([state.focus, state.editor.line]).toEqual(['prompt', `${command} n1`])
   })
 
+  it.each(['ksill n1', 'klil n1', 'rsetart n1', 'sdleep n1', 'ptu x 1', 'hael'])(
+    '%s, mistyped, is a line too and hits no server',
+    (line) => {
+      let state = type('\x1b')
+      for (const [at, char] of [...line].entries()) state = type(char, state, { nowMs: at * 300 })
+      expect([submitted(state), state.editor.line]).toEqual([[], line])
+    },
+  )
+
   it('a command with a capital is a line too, and loses no letter', () => {
     let state = type('\x1b')
     for (const [at, char] of [...'Kill n2'].entries()) state = type(char, state, { nowMs: at * 300 })
