@@ -395,6 +395,18 @@ test('a step that fails names what the student did at its task', async () => {
   }
 })
 
+test('a step that fails names the student’s writes, and not the reads', async () => {
+  const { lab, player, enter } = await play(labText(block('One', ['> put city Oslo']) + block('Two', ['> get city', 'Oslo']), 'nodes: 3'))
+  try {
+    await enter()
+    await must(lab, 'get city', 'put city Rome')
+    expect(await enter()).toMatchObject({ phase: { kind: 'failed' } })
+    expect(player.state.dataChanges).toEqual(['typed `put city Rome`'])
+  } finally {
+    await lab.close()
+  }
+})
+
 test('a task can be stopped, as every step', async () => {
   const { lab, player } = await play(labText(block('One', ['> get a', '> # you: Kill n1.', '> kill n1']), 'nodes: 1'))
   try {

@@ -3,6 +3,7 @@ import { quoted, toType } from '../../to-type.ts'
 import { type Done, ok, refused } from '../answer.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/ast.ts'
+import { isData } from '../language/which-command.ts'
 import type { Scope } from '../scope.ts'
 import { executeClock, executeDisk } from './bend.ts'
 import { executeClusterCommand } from './cluster-command.ts'
@@ -19,17 +20,8 @@ import { executeSay } from './say.ts'
 import { executeTime } from './time.ts'
 
 export async function executeBody(lab: Lab, scope: Scope, command: ParsedCommand): Promise<Done> {
+  if (isData(command)) return executeData(scope, command)
   switch (command.name) {
-    case 'put':
-    case 'get':
-    case 'del':
-    case 'cas':
-    case 'add':
-    case 'mul':
-    case 'append':
-    case 'resolve':
-    case 'mode-data':
-      return executeData(scope, command)
     case 'kill':
     case 'restart':
     case 'sleep':

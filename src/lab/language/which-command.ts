@@ -1,5 +1,5 @@
 /** Which command a line is about: `at 3s get city` answers as the `get` that it holds, `after` and `every` answer for themselves. */
-import type { CommandBody, ParsedCommand } from './ast.ts'
+import type { CommandBody, DataCommand, ParsedCommand } from './ast.ts'
 
 /** Commands that judge: what they answer is a verdict. */
 export const JUDGING: readonly string[] = ['expect', 'check']
@@ -9,6 +9,28 @@ const LOOKING: readonly string[] = [...JUDGING, 'get', 'holder', 'queue', 'selec
 
 export function changesNothing(line: string): boolean {
   return LOOKING.includes(commandWord(line))
+}
+
+/** A record, so that the compiler misses a name that is not here. */
+const DATA: Readonly<Record<DataCommand['name'], true>> = {
+  put: true,
+  get: true,
+  del: true,
+  cas: true,
+  add: true,
+  mul: true,
+  append: true,
+  resolve: true,
+  'mode-data': true,
+}
+
+/** It is an operation of a client. */
+export function isData<T extends CommandBody>(command: T): command is T & DataCommand {
+  return Object.hasOwn(DATA, command.name)
+}
+
+export function writesData(command: CommandBody): boolean {
+  return isData(command) && !changesNothing(wordOf(command))
 }
 
 /** It checks something, or gives it a name: a lesson shows such lines only when they fail, or when the student asks for them. */

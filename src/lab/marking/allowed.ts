@@ -1,7 +1,7 @@
 /** What a student's block may not say: words that change what is judged, instead of what the cluster does. */
 import type { ParsedCommand } from '../language/ast.ts'
 import type { LabBlock } from '../language/lab-types.ts'
-import { wordOf as typedWordOf } from '../language/which-command.ts'
+import { isData, wordOf as typedWordOf } from '../language/which-command.ts'
 
 /** Words that the key's own block uses are the student's too. */
 export interface Allowance {
@@ -22,9 +22,6 @@ const RESERVED: Readonly<Record<string, string>> = {
   quit: 'the lab ends by itself',
 }
 
-/** Data goes on behind the back of a block, and its answer is judged all the same. */
-const MAY_GO_ON = new Set(['put', 'get', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'mode-data'])
-
 /** What is wrong with the command, or null. */
 export function objection(command: ParsedCommand, allowance: Allowance): string | null {
   const chain = chainOf(command)
@@ -36,7 +33,8 @@ export function objection(command: ParsedCommand, allowance: Allowance): string 
     if (wantsViolation(each) && !allowance.words.has(VIOLATION)) return 'a solution may not expect a check to fail'
   }
   const last = chain.at(-1) ?? command
-  if (command.background && !MAY_GO_ON.has(last.name) && !allowance.words.has('&'))
+  // Data may go on after its block has ended: its answer is judged all the same.
+  if (command.background && !isData(last) && !allowance.words.has('&'))
     return `${typedWordOf(last)} & would go on beyond this block; only data commands may`
   return null
 }

@@ -19,7 +19,7 @@ import { reducePlay, startPlay, todoOf } from './reduce.ts'
 import { holdsTodo, solutionOf } from './solution.ts'
 import { openStage, type Stage } from './stage.ts'
 import type { Changes } from './standing.ts'
-import { StudentWatch, writesData } from './student-watch.ts'
+import { isWrite, StudentWatch } from './student-watch.ts'
 import { Tasks } from './tasks.ts'
 import type { NextLesson, PlayEffect, PlayInput, PlayState, Rebuild } from './types.ts'
 import { verdictOn } from './verdict.ts'
@@ -245,7 +245,7 @@ export class Player {
     if ((type !== 'command' && type !== 'answer') || author !== 'person') return
     this.#student.hear(lab, event)
     if (type !== 'command' || scripted === true) return
-    this.#take({ type: 'typed', ...(writesData(lab, text) && { writes: text }) })
+    this.#take({ type: 'typed', ...(isWrite(lab, text) && { writes: text }) })
   }
 
   #changes(): Changes | null {

@@ -7,7 +7,7 @@ import { faultChange } from '../faults.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/ast.ts'
 import { parseLine } from '../language/parse.ts'
-import { changesNothing, innermost, wordOf } from '../language/which-command.ts'
+import { innermost, writesData } from '../language/which-command.ts'
 import { pause } from '../scope.ts'
 import type { Named } from '../session.ts'
 import type { Answer, LabEvent } from '../types.ts'
@@ -237,9 +237,7 @@ function meddles(command: ParsedCommand): boolean {
   return faultChange(command) !== null || MEDDLING.has(command.name)
 }
 
-const DATA: ReadonlySet<string> = new Set(['put', 'append', 'del', 'cas', 'add', 'mul', 'resolve', 'mode-data'])
-
-export function writesData(lab: Lab, text: string): boolean {
+export function isWrite(lab: Lab, text: string): boolean {
   const command = commandIn(lab, text)
-  return command !== null && DATA.has(command.name) && !changesNothing(wordOf(command))
+  return command !== null && writesData(command)
 }
