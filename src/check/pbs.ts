@@ -21,7 +21,7 @@ const AT_ONCE = 1 / 3
 /** How far apart the measured and the predicted may be: in P(fresh) at once, and by what part of its time the curve may be late or early. */
 const NEAR_P = 0.05
 const NEAR_T = 0.25
-/** Of a message's mean delay. A wait of that length moves P(fresh) by about a third of what is allowed. */
+/** Of a message's mean delay: with longer waits that nobody measured, the prediction is about another network. */
 const MOST_WAITED = 0.1
 /** Stretches that are tried: 2^(i/STEPS), up to four times as slow or as fast. */
 const STEPS = 16
@@ -91,7 +91,7 @@ function judge(probes: readonly Probe[], samplesMs: readonly number[], quorum: W
   if (near) return { verdict: 'valid', why: said, witness: [], rows }
   const waitedMs = waitedForProcessorMs(probes, quorum)
   if (waitedMs <= MOST_WAITED * meanMs) return { verdict: 'invalid', why: said, witness: someOfThem(probes, aimed), rows }
-  const busy = `a read that needs no other server waited ${waitedMs.toFixed(0)} ms in the mean. Your computer may be busy: try longer delays`
+  const busy = `a read that needs no other server waited ${waitedMs.toFixed(0)} ms in the mean. Your computer may be busy: try longer delays. Or the links of the clients have jitter: take it away`
   return { verdict: 'unknown', why: `${said}; but ${busy}`, witness: [], rows }
 }
 
