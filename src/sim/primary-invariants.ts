@@ -63,12 +63,14 @@ export class PrimaryMonitor implements Monitor {
 
   /**
    * Another one has to be left that the monitor knows to have every write: without one it rightly appoints nobody, for ever. One that is down, does not
-   * keep up with the primary, or has not been heard just now may be taken out a moment later, before the monitor knows of the loss.
+   * keep up with the primary, or has not been heard just now may be taken out a moment later, before the monitor knows of the loss. And a monitor
+   * that crashes forgets what it has not kept safe yet.
    */
   mayLose(node: EndpointId): boolean {
     const newest = Math.max(0, ...[...this.#statuses.values()].map(({ role, last }) => (role === 'primary' ? last : 0)))
     const keepsUp = (other: EndpointId): boolean => (this.#statuses.get(other)?.last ?? -1) >= newest
-    const { whole = [], quiet = [] } = this.#decides() ?? {}
+    const { whole = [], quiet = [], isSafe = false } = this.#decides() ?? {}
+    if (!isSafe) return false
     return whole.some(
       (other) => other !== node && keepsUp(other) && !quiet.includes(other) && (!this.#wiped.has(other) || this.remembers(other)),
     )

@@ -75,8 +75,12 @@ export class Alone implements Machine, Keeper {
     this.#position++
   }
 
+  get isSafe(): boolean {
+    return this.#position <= this.#durable
+  }
+
   tell(to: EndpointId, message: Message): void {
-    if (this.#position <= this.#durable || this.#isHasty) this.#output.send.push({ to, message })
+    if (this.isSafe || this.#isHasty) this.#output.send.push({ to, message })
     else this.#output.sendAfter.push({ to, message, stream: 'log', upTo: this.#position })
   }
 

@@ -7,6 +7,8 @@ import type { EndpointId, Message } from '../../machine/contract.ts'
 export interface Keeper {
   /** In the place of what was kept before. */
   keep(text: string): void
+  /** Whether a crash now would take nothing of what was kept so far. */
+  readonly isSafe: boolean
   /** Leaves once everything that was kept so far is safe. `asDecider`: and only if nobody else decides by then. */
   tell(to: EndpointId, message: Message, asDecider: boolean): void
   emit(type: string, fields: Readonly<Record<string, unknown>>): void

@@ -61,6 +61,8 @@ export class OnRaft implements Machine, Keeper {
   #term: number | null = null
   /** The newest that stands in the log. */
   #kept: string | null = null
+  /** The operation that writes it. */
+  #keptBy = 0
   readonly #held: Held[] = []
   readonly #ahead: Operation[] = []
   #running: Operation | null = null
@@ -267,8 +269,12 @@ export class OnRaft implements Machine, Keeper {
   // -- what the decider asks for
 
   keep(text: string): void {
-    this.#ask('cas', [this.#kept, text])
+    this.#keptBy = this.#ask('cas', [this.#kept, text])
     this.#kept = text
+  }
+
+  get isSafe(): boolean {
+    return this.#keptBy <= this.#ended
   }
 
   tell(to: EndpointId, message: Message, asDecider: boolean): void {

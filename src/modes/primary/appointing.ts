@@ -23,6 +23,8 @@ export interface MonitorStatus {
   readonly map: RoleMap
   /** Those that have every write that was answered. */
   readonly whole: readonly EndpointId[]
+  /** Whether it would still know `map` and `whole` after a crash. */
+  readonly isSafe: boolean
   /** Those that it takes to be down. */
   readonly silent: readonly EndpointId[]
   /** Those that it has not heard just now: they may be down soon. */
@@ -95,6 +97,7 @@ export class Appointer implements Decider {
       epoch: this.#map.epoch,
       map: this.#map,
       whole: this.#whole,
+      isSafe: this.#keeper.isSafe,
       silent: this.#servers.filter((id) => !this.#hearing.hears(id)),
       quiet: this.#servers.filter((id) => !this.#hearing.hasJustHeard(id)),
       waitsFor: this.#map.primary === null ? this.#waitsFor : null,
@@ -103,7 +106,7 @@ export class Appointer implements Decider {
 
   standby(kept: string | null): MonitorStatus {
     const map = readAppointment(kept)?.map ?? NO_MAP
-    return { role: 'standby', epoch: map.epoch, map, whole: [], silent: [], quiet: [], waitsFor: 'another monitor decides' }
+    return { role: 'standby', epoch: map.epoch, map, whole: [], isSafe: true, silent: [], quiet: [], waitsFor: 'another monitor decides' }
   }
 
   get #leaseUs(): number {
