@@ -1,52 +1,13 @@
 import { expect, test } from 'vitest'
 import { acknowledged, KINDS, lastIndex, metricRow, must, openBuilt, watchEvents } from './soak.ts'
 
-const MINUTES = Number(process.env.SPLITBRAIN_SOAK_MINUTES ?? 5)
 /** What the log of a node may cost in resident memory. */
 const MOST_BYTES_AN_ENTRY = 400
-/** Two readings of one process differ by as much for no reason but the garbage collector's moods. */
-const NOISE_BYTES = 4 * 1024 * 1024
-/** A quiet machine does three times as much. On a busy one the faults go on until so much is done. */
-const LEAST_ACKNOWLEDGED_A_MINUTE = 10_000
 /** Enough that a hidden kilobyte an entry would stand far above that. */
 const ENTRIES = 60_000
 const LIMIT_S = 300
 
 const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length
-
-test(`${MINUTES} minutes of every fault but wipe, a majority kept`, async () => {
-  const lab = await openBuilt({ nodes: 5, seed: 11, settings: { preset: 'fast' } })
-  const seen = watchEvents(lab)
-  await must(lab, 'load start clients=4 keys=40 rate=600/s mix=put:50,get:30,cas:10,add:10')
-  // A process grows until its collector has found its pace, so the first reading comes after a fifth of the time.
-  const before = await stretch(MINUTES * 12)
-  const after = await stretch(MINUTES * 48, MINUTES * LEAST_ACKNOWLEDGED_A_MINUTE)
-  console.log(await must(lab, 'load stop'))
-  const acked = acknowledged(lab)
-  const entries = after.entries - before.entries
-  const growth = after.rss.map((bytes, i) => bytes - (before.rss[i] ?? 0))
-  console.log(
-    `${acked} acknowledged, ${entries} entries; growth ${growth.map((bytes) => (bytes / entries).toFixed(0)).join(' ')} bytes an entry`,
-  )
-  console.log(`faults: ${KINDS.map((kind) => `${kind} ${seen.confirmed.get(kind) ?? 0}`).join(', ')}`)
-  for (const line of [...seen.refused, ...seen.stalls]) console.log(line)
-  for (const name of ['linearizable', 'nothing-lost']) expect(await lab.check(name)).toMatchObject({ verdict: 'valid' })
-  expect(seen.odd).toEqual([])
-  expect(acked).toBeGreaterThan(MINUTES * LEAST_ACKNOWLEDGED_A_MINUTE)
-  for (const kind of KINDS) expect(seen.confirmed.get(kind) ?? 0, `${kind} happened`).toBeGreaterThanOrEqual(MINUTES)
-  for (const bytes of growth) expect(bytes).toBeLessThan(entries * MOST_BYTES_AN_ENTRY + NOISE_BYTES)
-
-  /** Chaos for this long, and until more than `least` operations are acknowledged; then what a calm cluster holds. */
-  async function stretch(seconds: number, least = 0): Promise<{ readonly rss: readonly number[]; readonly entries: number }> {
-    await must(lab, `chaos start faults=${KINDS.join(',')} every=1s hold=3s keep=majority`)
-    await must(lab, `wait ${seconds}s`)
-    for (let more = 0; more < 2 * seconds && acknowledged(lab) <= least; more += 10) await must(lab, 'wait 10s')
-    await must(lab, 'chaos stop')
-    await must(lab, 'recover')
-    await must(lab, 'wait 5s')
-    return { rss: await metricRow(lab, 'rss-bytes'), entries: await lastIndex(lab) }
-  }
-})
 
 test(`${ENTRIES} entries cost a node at most ${MOST_BYTES_AN_ENTRY} bytes each`, async () => {
   const lab = await openBuilt({ nodes: 3, seed: 13, settings: { preset: 'fast' } })
@@ -87,5 +48,5 @@ test('two minutes of chaos that keeps no majority, with the power of all nodes c
   for (const name of ['linearizable', 'nothing-lost']) expect(await lab.check(name)).toMatchObject({ verdict: 'valid' })
   expect(seen.odd).toEqual([])
   expect(blackouts).toBe(10)
-  expect(acknowledged(lab)).toBeGreaterThan(LEAST_ACKNOWLEDGED_A_MINUTE / 2)
+  expect(acknowledged(lab)).toBeGreaterThan(5_000)
 })

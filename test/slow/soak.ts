@@ -3,6 +3,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { LabEvent, LabHandle, OpenLabOptions } from '../../src/api-types.ts'
+import { typeOfNodeEvent } from '../../src/lab/session.ts'
 import { freshFolder, ROOT } from '../e2e/run-built.ts'
 
 /** A lab of the built package, in a folder of its own, closed when the test ends. */
@@ -56,13 +57,16 @@ export interface Watched {
   readonly odd: string[]
   /** Stalls over half a second, of nodes or of the lab. */
   readonly stalls: string[]
+  /** Snapshots that a follower got from a leader. */
+  installed: number
 }
 
 export function watchEvents(lab: LabHandle): Watched {
-  const watched: Watched = { confirmed: new Map(), refused: [], odd: [], stalls: [] }
+  const watched: Watched = { confirmed: new Map(), refused: [], odd: [], stalls: [], installed: 0 }
   lab.on('event', (event) => {
     if (event.type === 'answer' && event.author === 'chaos') count(event, watched)
     if (['finding', 'exit', 'failure'].includes(event.type)) watched.odd.push(`${(event.time / 1e9).toFixed(1)} s ${event.text}`)
+    if (typeOfNodeEvent(event) === 'snapshot-installed') watched.installed++
     if (event.type === 'stall' && Number(event.ms) > 500) watched.stalls.push(`${(event.time / 1e9).toFixed(1)} s ${event.text}`)
   })
   return watched
@@ -88,11 +92,16 @@ export async function metricRow(lab: LabHandle, name: string): Promise<number[]>
   return row.trim().split(/\s+/).slice(1).map(Number)
 }
 
+/** The numbers in a column of what `nodes` answers. */
+export function nodeColumn(table: string, name: string): number[] {
+  const [head = '', ...rows] = table.split('\n')
+  const column = head.split(/\s+/).indexOf(name)
+  return rows.map((row) => Number(row.trim().split(/\s+/)[column])).filter(Number.isFinite)
+}
+
 /** The longest log of any node, entries. */
 export async function lastIndex(lab: LabHandle): Promise<number> {
-  const [head = '', ...rows] = (await must(lab, 'nodes')).split('\n')
-  const column = head.split(/\s+/).indexOf('last')
-  return Math.max(...rows.map((row) => Number(row.trim().split(/\s+/)[column])).filter(Number.isFinite))
+  return Math.max(...nodeColumn(await must(lab, 'nodes'), 'last'))
 }
 
 /** `acked` of the prompt's `expect`, over everybody since the run began. */
