@@ -1,5 +1,4 @@
 /** The arguments of `splitbrain mark`, apart from the command so that help and parsing load nothing of it. */
-import { availableParallelism } from 'node:os'
 import { type Command, Option } from 'commander'
 import type { Shard } from '../../machine/shard.ts'
 import { addFolderFlag, type FolderFlag } from '../folder-flag.ts'
@@ -13,13 +12,10 @@ export interface MarkFlags extends FolderFlag {
   readonly seedFrom?: 'name'
   readonly seeds?: number
   readonly shard?: Shard
-  readonly jobs: number
+  readonly jobs?: number
   readonly patience: number
   readonly blank?: string
 }
-
-/** Most of a lab is waiting, but its start is not. With more, the labs disturb each other, and what they disturb runs again: that takes longer. */
-const USUAL_JOBS = Math.min(64, availableParallelism())
 
 export function addMarkFlags(command: Command): void {
   command
@@ -33,7 +29,7 @@ export function addMarkFlags(command: Command): void {
     .addOption(new Option('--seed-from <what>', 'a seed from the name of each file, the same for ever').choices(['name']))
     .option('--seeds <count>', 'run each solution under so many seeds; two or three by default', seedCount)
     .option('--shard <part/of>', 'only this part of the students, such as 2/5, for one of several machines', shard)
-    .option('--jobs <count>', 'students at once; one a processor by default', jobCount, USUAL_JOBS)
+    .option('--jobs <count>', 'students at once; by default as many as the machine has room for', jobCount)
     .option('--patience <factor>', 'multiplies within and operation timeouts', patience, 1)
     .option('--blank <lab>', 'print the handout of a key: todos empty, predictions open')
   addFolderFlag(command)

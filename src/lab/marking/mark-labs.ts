@@ -9,6 +9,7 @@ import { readKey } from './key.ts'
 import { runOnce } from './one-run.ts'
 import { type Paper, pilesOf, readPaper } from './paper.ts'
 import { type Marked, Pile } from './pile.ts'
+import { roomFor } from './room.ts'
 import { RunProcesses } from './run-processes.ts'
 import { findSolutions } from './solutions.ts'
 import type { MarkRow } from './types.ts'
@@ -21,7 +22,8 @@ export interface MarkRequest {
   readonly seedFromName: boolean
   /** Each solution runs under so many seeds; as many as it needs if left out. */
   readonly seeds?: number
-  readonly jobs: number
+  /** Students at once; null: as many as the machine has room for. */
+  readonly jobs: number | null
   readonly patience: number
   /** What is going to be written; must be none of the files above. Null: nothing. */
   readonly csv: string | null
@@ -84,7 +86,7 @@ export async function markLabs(
   const processes = new RunProcesses()
   const run = request.jobs === 1 ? runOnce : processes.runOnce
   try {
-    await inCrowd(pilesOf(papers), request.jobs, async (alike) => {
+    await inCrowd(pilesOf(papers), roomFor(request.jobs), async (alike) => {
       for (const { solution } of alike) begins(solution.student, papers.length)
       const pile = new Pile(key, alike, request, run, signal)
       await pile.begin()
