@@ -14,8 +14,8 @@ const KEEP_TAIL = 100
 const SNAPSHOT_AFTER = 2_000
 /** A snapshot is written while more entries come. */
 const MOST_ENTRIES = 2 * SNAPSHOT_AFTER
-/** Each of the two streams has the segment that it writes, and may need the end of the one before. */
-const MOST_DISK_BYTES = 2 * 2 * SEGMENT_BYTES
+/** One full segment of the log, and room for the next and for snapshots. Only a run of more than 20 minutes writes so much. */
+const MOST_DISK_BYTES = 2 * SEGMENT_BYTES
 /** However long it runs. An idle server has 53 MB, and the garbage collector lets a busy one grow to about 80. */
 const MOST_RESIDENT_BYTES = 100e6
 
