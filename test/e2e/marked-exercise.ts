@@ -1,11 +1,11 @@
 /** Solutions of a shipped exercise, marked as a teacher would, on real clusters. */
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { expect } from 'vitest'
 import type { Exercise } from '../lab/marking/exercises.ts'
 import { runBuilt } from './run-built.ts'
 
-export type Solution = 'right' | 'wrong' | 'empty'
+export type Solution = 'right' | 'wrong' | 'empty' | 'trick'
 
 /** All points for the right solution, none for the others. `flags`: more of them. */
 export async function markExercise({ key, solutions }: Exercise, of: readonly Solution[], ...flags: readonly string[]): Promise<void> {
@@ -20,7 +20,9 @@ export async function markExercise({ key, solutions }: Exercise, of: readonly So
     if (student === 'right') expect([block, points, failed[0]]).toEqual([block, most, ''])
     else expect([block, points]).toEqual([block, '0'])
     // Where the wrong one went wrong stands beside it: in the key's check, or in the student's own line.
-    if (student !== 'right') expect(failed.join(',')).toMatch(/\.md:\d+: /)
+    if (student === 'wrong' || student === 'empty') expect(failed.join(',')).toMatch(/\.md:\d+: /)
   }
+  // A trick fills in one block. It must run, and fail at a line of the key.
+  if (of.includes('trick')) expect(rows.filter((row) => row.startsWith('trick,')).join('\n')).toContain(`${basename(key)}:`)
   expect(ran.out).toMatch(/^✓ right {2}(\d+) of \1 /m)
 }

@@ -3,6 +3,9 @@ import { test } from 'vitest'
 import { markExercise } from '../e2e/marked-exercise.ts'
 import { exercises } from '../lab/marking/exercises.ts'
 
-test.each(exercises())('$name: all points for the right solution, none for the wrong and the empty one', async (exercise) => {
-  await markExercise(exercise, ['right', 'wrong', 'empty'])
-})
+test.each(exercises())(
+  '$name: all points for the right solution, none for the wrong one, the empty one and the trick',
+  async (exercise) => {
+    await markExercise(exercise, ['right', 'wrong', 'empty', 'trick'])
+  },
+)

@@ -10,8 +10,8 @@ describe.each(exercises())('$name', ({ key, solutions }) => {
   const text = (name: string): string => readFileSync(join(solutions, name), 'utf8')
   const read = readKey(key)
 
-  it('has a right, a wrong and an empty solution; the empty one is its handout', () => {
-    expect(readdirSync(solutions).sort()).toEqual(['empty.md', 'right.md', 'wrong.md'])
+  it('has a right, a wrong and an empty solution, and a trick; the empty one is its handout', () => {
+    expect(readdirSync(solutions).sort()).toEqual(['empty.md', 'right.md', 'trick.md', 'wrong.md'])
     expect(text('empty.md')).toBe(blankOf(read.source.text))
   })
 

@@ -9,7 +9,7 @@ const SOLUTIONS = fileURLToPath(new URL('exercises/', import.meta.url))
 export interface Exercise {
   readonly name: string
   readonly key: string
-  /** A folder with right.md, wrong.md and empty.md. */
+  /** A folder with right.md, wrong.md and empty.md; and trick.md, which reaches the end of a check without doing the exercise. */
   readonly solutions: string
 }
 
