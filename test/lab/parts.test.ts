@@ -157,6 +157,17 @@ test('a long history is judged without a stall of who asked; a file that is no h
   expect(turns).toBeGreaterThan(10)
 })
 
+test('checks that follow each other, or run at once, each get their own verdict', async () => {
+  const limits = { timeMs: 30_000, configurations: 2_000_000 }
+  const judged = async (operations: number): Promise<number> => {
+    const path = join(freshFolder(), 'history.jsonl')
+    const lines = history(operations).map((event) => JSON.stringify(event))
+    writeFileSync(path, lines.join('\n'))
+    return (await checkInThread({ path, checker: 'linearizable', limits })).operations
+  }
+  expect([await judged(2), await judged(4), ...(await Promise.all([6, 8, 10].map(judged))), await judged(12)]).toEqual([2, 4, 6, 8, 10, 12])
+})
+
 test('a check that breaks, or does not end in its time, is unknown, and the lab goes on to the next', async () => {
   const path = join(freshFolder(), 'history.jsonl')
   const limits = { timeMs: 30_000, configurations: 2_000_000 }

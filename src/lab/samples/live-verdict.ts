@@ -17,7 +17,7 @@ export interface Written {
 
 /** Two of the machine's seconds at most for one look. */
 const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
-/** Whoever reads something stale sees it soon. To start a thread so often takes a twentieth of a core, while something is asked. */
+/** Whoever reads something stale sees it soon. */
 const EVERY_MS = 1_500
 /** A look rests so many times as long as it judged, which takes another twentieth at most: the screen must not cost what the cluster needs. */
 const RESTS = 20
