@@ -2,7 +2,7 @@
 import type { Room } from './room.ts'
 
 /** `work` answers whether the machine left it in peace. */
-export async function inCrowd<T>(items: readonly T[], room: Room, work: (item: T) => Promise<boolean>): Promise<void> {
+export async function inCrowd<T>(items: readonly T[], room: Omit<Room, 'few'>, work: (item: T) => Promise<boolean>): Promise<void> {
   let allowed = room.sure
   let look: Promise<void> | null = null
   const running = new Set<Promise<void>>()

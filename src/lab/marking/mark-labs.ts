@@ -4,10 +4,10 @@ import { type Shard, shardOf } from '../../machine/shard.ts'
 import { exit, strongestExit } from '../../report/outcome.ts'
 import { optionsOf } from '../suites/run-labs.ts'
 import { UsageError } from '../usage-error.ts'
-import { inCrowd } from './crowd.ts'
 import { readKey } from './key.ts'
 import { runOnce } from './one-run.ts'
 import { type Paper, pilesOf, readPaper } from './paper.ts'
+import { inPasses } from './passes.ts'
 import { type Marked, Pile } from './pile.ts'
 import { roomFor } from './room.ts'
 import { RunProcesses } from './run-processes.ts'
@@ -82,22 +82,14 @@ export async function markLabs(
     }
   }
 
-  const alone: Pile[] = []
   const processes = new RunProcesses()
   const run = request.jobs === 1 ? runOnce : processes.runOnce
+  const piles = pilesOf(papers).map((alike) => new Pile(key, alike, request, run, signal))
+  const begin = (pile: Pile): void => {
+    for (const { solution } of pile.papers) begins(solution.student, papers.length)
+  }
   try {
-    await inCrowd(pilesOf(papers), roomFor(request.jobs), async (alike) => {
-      for (const { solution } of alike) begins(solution.student, papers.length)
-      const pile = new Pile(key, alike, request, run, signal)
-      await pile.begin()
-      if (pile.isOpen) alone.push(pile)
-      else finish(pile)
-      return !pile.isOpen
-    })
-    for (const pile of alone) {
-      await pile.repeat()
-      finish(pile)
-    }
+    await inPasses(piles, roomFor(request.jobs), { begin, finish })
   } finally {
     await processes.close()
   }

@@ -51,11 +51,22 @@ export class Pile {
     await this.#timed(async (trial) => trial.begin(this.#signal))
   }
 
-  /** It has to run again, alone. */
+  /** It has to run again. */
   get isOpen(): boolean {
     return !this.#signal.aborted && this.#broken === null && (this.#trial?.open.length ?? 0) > 0
   }
 
+  /** It is open only because its runs had to wait for a processor. */
+  get onlyWaited(): boolean {
+    return this.isOpen && this.#trial?.onlyWaited === true
+  }
+
+  /** Beside few others. */
+  async confirm(): Promise<void> {
+    await this.#timed(async (trial) => trial.confirm(this.#signal))
+  }
+
+  /** Alone. */
   async repeat(): Promise<void> {
     await this.#timed(async (trial) => trial.repeat(this.#signal))
   }

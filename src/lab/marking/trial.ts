@@ -64,6 +64,18 @@ export class Trial {
       .filter((seed) => this.#triesOf(seed).length < MOST_TRIES)
   }
 
+  /** Nothing was spoiled, but it lost points while every run had to wait. One run that need not wait can settle that, alone or not. */
+  get onlyWaited(): boolean {
+    const last = this.#lastTries
+    return last.every(({ attempt }) => attempt.spoiled === null) && this.#lostWhileStarved(last)
+  }
+
+  /** One more run, beside few others. */
+  async confirm(signal: AbortSignal): Promise<void> {
+    const [seed] = this.open
+    if (seed !== undefined && !signal.aborted) await this.#run(seed, false)
+  }
+
   async repeat(signal: AbortSignal): Promise<void> {
     for (let [seed] = this.open; seed !== undefined && !signal.aborted; [seed] = this.open) await this.#run(seed, true)
   }
@@ -74,14 +86,19 @@ export class Trial {
     return all ? seeds.length : Math.min(ENOUGH, seeds.length)
   }
 
-  /** The last run under each seed that the machine did not spoil, if there is one. */
+  /** One for each seed. */
   get samples(): readonly Sample[] {
-    const last = [...this.#tried.values()].flatMap((tries) => tries.findLast(({ attempt }) => attempt.spoiled === null) ?? tries.slice(-1))
+    const last = this.#lastTries
     const unsure = this.#lostWhileStarved(last)
     return last.map((one) => ({ ...one, doubtful: unsure || this.#isDoubtful(one, last) }))
   }
 
-  /** Where the program had to wait most of the time in every run, the same delay may have cost each the same points: one of them has to lose them alone too. */
+  /** The last run under each seed that the machine did not spoil, if there is one. */
+  get #lastTries(): readonly Try[] {
+    return [...this.#tried.values()].flatMap((tries) => tries.findLast(({ attempt }) => attempt.spoiled === null) ?? tries.slice(-1))
+  }
+
+  /** Where the program had to wait most of the time in every run, the same delay may have cost each the same points: one run has to lose them alone too, or without waiting. */
   #lostWhileStarved(all: readonly Try[]): boolean {
     const sound = all.filter(({ attempt }) => attempt.spoiled === null)
     const hasLost = ({ points }: Tried): boolean => [...this.#options.most].some(([block, most]) => (points.get(block) ?? 0) < most)

@@ -16,7 +16,7 @@ interface Told {
 }
 
 /** What comes under each seed, one run after the other. */
-async function mark(script: Readonly<Record<string, readonly Told[]>>, all = false, repeats = running) {
+async function mark(script: Readonly<Record<string, readonly Told[]>>, all = false, repeats = running, amongFew = false) {
   const left = new Map(Object.entries(script).map(([seed, runs]) => [seed, [...runs]]))
   const ran: string[] = []
   const trial = new Trial({
@@ -33,6 +33,7 @@ async function mark(script: Readonly<Record<string, readonly Told[]>>, all = fal
     },
   })
   await trial.begin(running)
+  if (amongFew && trial.onlyWaited) await trial.confirm(running)
   const beside = ran.join(' ')
   await trial.repeat(repeats)
   const rows = trial.samples.map((sample) => ({ sample, rows: [rowOf(sample.points.get('it') ?? 0)] }))
@@ -115,4 +116,16 @@ it('points that every run lost while it had to wait are lost only if one that is
     result: 'not marked',
     failed: expect.stringMatching(/busy, and this failed each time: key/),
   })
+})
+
+it('a run beside few others settles what was lost while waiting, but only if it did not wait itself', async () => {
+  const late = { ...slow, starved: true }
+  const amongFew = (script: Parameters<typeof mark>[0]) => mark(script, false, running, true)
+  const lost = { row: { points: 0, result: 'same' }, beside: '1 2 3 1' }
+  expect(await amongFew({ 1: [late, none], 2: [late], 3: [late] })).toMatchObject({ ...lost, alone: '' })
+  expect(await amongFew({ 1: [late, late, late], 2: [late], 3: [late] })).toMatchObject({ ...lost, alone: '1' })
+  const delayed = await amongFew({ 1: [late, full], 2: [late, full], 3: [late, full] })
+  expect(delayed).toMatchObject({ row: { points: OF, result: 'same' }, beside: '1 2 3 1', alone: '2 3' })
+  const spoiled = await amongFew({ 1: [late, full], 2: [broken, full], 3: [late, full] })
+  expect(spoiled).toMatchObject({ beside: '1 2 3', alone: '1 2 3' })
 })
