@@ -4,9 +4,12 @@ export class AssertionFailed extends Error {
   readonly code = 'invariant'
 }
 
-/** Always on, in production too: a node that breaks a rule must stop rather than spread the damage. */
-export function assert(condition: unknown, rule: string): asserts condition {
-  if (!condition) throw new AssertionFailed(rule)
+/**
+ * Always on, in production too: a node that breaks a rule must stop rather than spread the damage. Where it runs for each entry or message, give a
+ * text with values in it as a function: to put that text together costs more than the test.
+ */
+export function assert(condition: unknown, rule: string | (() => string)): asserts condition {
+  if (!condition) throw new AssertionFailed(typeof rule === 'string' ? rule : rule())
 }
 
 /** For the default branch of an exhaustive switch. */

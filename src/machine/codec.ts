@@ -7,6 +7,9 @@ import { Unpackr } from 'msgpackr/unpack'
 
 const packr = new Packr({ useRecords: false, copyBuffers: true })
 const unpackr = new Unpackr({ useRecords: false, copyBuffers: true })
+const viewer = new Unpackr({ useRecords: false, copyBuffers: false })
+/** msgpackr makes a DataView for each array that it has not seen before. For a short record, a copy to this one costs less. */
+const known = new Uint8Array(512)
 
 /** Bytes that own their memory, to be kept for long. */
 export function encode(value: unknown): Uint8Array {
@@ -18,12 +21,20 @@ export function encode(value: unknown): Uint8Array {
  * many of them share. They do not change, but while one of them is kept all of them are. A buffer for each would cost more than encoding.
  */
 export function encodeBriefly(value: unknown): Uint8Array {
-  return packr.pack(value)
+  const { buffer, byteOffset, length } = packr.pack(value)
+  return new Uint8Array(buffer, byteOffset, length)
 }
 
-/** The value between these two places. Throws on anything that is not one whole MessagePack value. */
-export function decode(bytes: Uint8Array, start = 0, end = bytes.length): unknown {
-  return unpackr.unpack(bytes, { start, end })
+/** Throws on anything that is not one whole MessagePack value. Bytes inside the value own their memory. */
+export function decode(bytes: Uint8Array): unknown {
+  if (bytes.length === 0 || bytes.length > known.length) return unpackr.unpack(bytes)
+  known.set(bytes)
+  return unpackr.unpack(known, bytes.length)
+}
+
+/** The same for the value between these two places. Bytes inside it are views: while one of them is kept, all of `bytes` are. */
+export function decodeBriefly(bytes: Uint8Array, start: number, end: number): unknown {
+  return viewer.unpack(bytes, { start, end })
 }
 
 /** The list that these bytes are; null for anything else. */

@@ -124,16 +124,18 @@ export function unpackTrace(packed: PackedTrace): { records: TraceRecord[]; lost
     const left = packed.left[i] ?? Number.NaN
     const bytes = packed.bytes[i] ?? 0
     const fate = packed.fate[i] ?? 0
-    const record = {
+    const record: { -readonly [Field in keyof TraceRecord]: TraceRecord[Field] } = {
       time,
       from: name(packed.from[i]),
       to: name(packed.to[i]),
       bytes,
       fate: FATES[fate % DAMAGED] ?? '?',
       head: packed.heads.subarray(i === 0 ? 0 : packed.headEnds[i - 1], packed.headEnds[i]),
-      ...(fate >= DAMAGED ? { damaged: true as const } : {}),
     }
-    return Number.isNaN(left) ? record : { ...record, left }
+    // No spreads: a lab under load has tens of thousands of these a second.
+    if (!Number.isNaN(left)) record.left = left
+    if (fate >= DAMAGED) record.damaged = true
+    return record
   })
   return { records, lost: packed.lost }
 }

@@ -239,6 +239,7 @@ export class NodeCore {
   }
 
   #post(output: Output, streams: Readonly<Record<Stream, DiskStream>>): void {
+    if (output.send.length === 0 && output.sendAfter.length === 0) return
     // A broadcast is one message object and many destinations: encoded once. Encoded now, so that what waits at a gate is
     // what the machine said then, whatever becomes of its objects.
     const encoded = new Map<Message, Uint8Array>()
@@ -275,10 +276,8 @@ export class NodeCore {
     const datagrams = this.#outbox.flush(this.#nowUs)
     for (const { to, payload } of this.#timeFrames) datagrams.push(this.#outbox.alone('time', to, payload))
     for (const { bytes } of datagrams) this.#count(bytes)
-    const turn: Turn = {
-      ...{ datagrams, writes, drops, deadlineUs: this.deadlineUs },
-      ...{ events: this.#events, results: this.#results, chores: this.#chores },
-    }
+    const { deadlineUs } = this
+    const turn: Turn = { datagrams, writes, drops, deadlineUs, events: this.#events, results: this.#results, chores: this.#chores }
     this.#events = []
     this.#results = []
     if (this.#chores.length > 0) this.#chores = []

@@ -57,7 +57,7 @@ export class DiskStream {
     this.#queued.push(record)
     this.#queuedBytes += record.length
     this.#appended++
-    assert(this.#queuedBytes <= MAX_QUEUED_BYTES, `records wait for the ${this.#stream} disk within their bound`)
+    assert(this.#queuedBytes <= MAX_QUEUED_BYTES, () => `records wait for the ${this.#stream} disk within their bound`)
   }
 
   /** Nothing up to and including this record is needed any more. */
@@ -86,7 +86,7 @@ export class DiskStream {
 
   /** The write in flight is durable. */
   stored(upTo: number): void {
-    assert(this.#inFlight?.upTo === upTo, `the host reports the ${this.#stream} write that is in flight`)
+    assert(this.#inFlight?.upTo === upTo, () => `the host reports the ${this.#stream} write that is in flight`)
     this.#inFlight = null
     this.#durable = upTo
     this.#noticeDurable = true

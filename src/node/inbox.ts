@@ -1,5 +1,5 @@
 /** What came over the network and waits for a turn, within bounds: a node that cannot keep up drops, as its kernel would. */
-import { decode } from '../machine/codec.ts'
+import { decodeBriefly } from '../machine/codec.ts'
 import type { EndpointId, Input } from '../machine/contract.ts'
 import type { EnvelopeHeader } from './envelope.ts'
 import { Fifo } from './fifo.ts'
@@ -91,7 +91,7 @@ export class Inbox {
 function unpack(bytes: Uint8Array, start = 0, end = bytes.length): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
   if (endOfValue(bytes, start) !== end) return { ok: false }
   try {
-    return { ok: true, value: decode(bytes, start, end) }
+    return { ok: true, value: decodeBriefly(bytes, start, end) }
   } catch {
     return { ok: false }
   }

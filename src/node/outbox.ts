@@ -28,19 +28,25 @@ export interface OutboxOptions {
 
 /** What goes to one destination. */
 class Lane {
+  readonly to: EndpointId
+  isBusy = false
   readonly pace = new Pace(SENDER_PACE)
   messages: Uint8Array[] = []
   messageBytes = 0
   /** Packed, and waiting for room at the receiver. They go before the messages. */
   readonly packed = new Fifo<Uint8Array>()
   packedBytes = 0
+
+  constructor(to: EndpointId) {
+    this.to = to
+  }
 }
 
 export class Outbox {
   readonly #options: OutboxOptions
   readonly #lanes = new Map<EndpointId, Lane>()
   /** Those with something to send. */
-  readonly #busy = new Map<EndpointId, Lane>()
+  #busy: Lane[] = []
   readonly #slab = new Slab()
   readonly #clock: NodeClock
   #messageId = 0
@@ -59,7 +65,7 @@ export class Outbox {
   /** Takes an encoded message, or says why it was dropped. */
   add(to: EndpointId, message: Uint8Array): 'taken' | 'too-large' | 'outbox-full' {
     if (message.length > MAX_MESSAGE) return 'too-large'
-    const lane = this.#busy.get(to) ?? this.#open(to)
+    const lane = this.#open(to)
     if (lane.messageBytes + lane.packedBytes + message.length > MAX_OUTBOX_BYTES) return 'outbox-full'
     lane.messages.push(message)
     lane.messageBytes += message.length
@@ -70,10 +76,14 @@ export class Outbox {
   flush(nowUs: number): Datagram[] {
     const datagrams: Datagram[] = []
     this.#nextUs = Number.POSITIVE_INFINITY
-    for (const [to, lane] of this.#busy) {
-      const nextUs = this.#flushLane(to, lane, nowUs, datagrams)
-      if (nextUs === Number.POSITIVE_INFINITY) this.#busy.delete(to)
-      else this.#nextUs = Math.min(this.#nextUs, nextUs)
+    if (this.#busy.length === 0) return datagrams
+    const busy = this.#busy
+    this.#busy = []
+    for (const lane of busy) {
+      const nextUs = this.#flushLane(lane.to, lane, nowUs, datagrams)
+      lane.isBusy = nextUs !== Number.POSITIVE_INFINITY
+      if (lane.isBusy) this.#busy.push(lane)
+      this.#nextUs = Math.min(this.#nextUs, nextUs)
     }
     return datagrams
   }
@@ -86,9 +96,13 @@ export class Outbox {
   }
 
   #open(to: EndpointId): Lane {
-    const lane = this.#lanes.get(to) ?? new Lane()
-    this.#lanes.set(to, lane)
-    this.#busy.set(to, lane)
+    let lane = this.#lanes.get(to)
+    if (lane === undefined) {
+      lane = new Lane(to)
+      this.#lanes.set(to, lane)
+    }
+    if (!lane.isBusy) this.#busy.push(lane)
+    lane.isBusy = true
     return lane
   }
 

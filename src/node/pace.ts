@@ -23,7 +23,7 @@ const RECORD_BYTES = 256
 /** What a datagram takes of a Linux socket buffer: memory comes in powers of two. */
 export function bufferBytes(length: number): number {
   const memory = length + HEADERS_BYTES
-  return (memory <= LEAST_BYTES ? LEAST_BYTES : 2 ** (32 - Math.clz32(memory - 1))) + RECORD_BYTES
+  return (memory <= LEAST_BYTES ? LEAST_BYTES : 1 << (32 - Math.clz32(memory - 1))) + RECORD_BYTES
 }
 
 export class Pace {

@@ -70,26 +70,27 @@ export interface MessageSample {
 export function sampleMessages(trace: readonly TraceRecord[], lost = 0): MessageSample {
   const seen = trace.filter(({ from, to }) => from !== PROBE && to !== PROBE)
   const types = seen.map(({ head, bytes }) => describeDatagram(head, bytes))
+  const kinds = types.map(messageKind)
   const counts = new Map<string, number>()
-  for (const type of types) counts.set(messageKind(type), (counts.get(messageKind(type)) ?? 0) + 1)
+  for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1)
   const chosen = new Set<number>()
-  const choose = (most: number, wanted: (record: TraceRecord, type: string) => boolean): void => {
+  const choose = (most: number, wanted: (record: TraceRecord, kind: string) => boolean): void => {
     let room = Math.min(most, MOST_RECORDS - chosen.size)
     for (let i = 0; i < seen.length && room > 0; i++) {
       const record = seen[i]
-      if (record === undefined || chosen.has(i) || !wanted(record, types[i] ?? '?')) continue
+      if (record === undefined || chosen.has(i) || !wanted(record, kinds[i] ?? '?')) continue
       chosen.add(i)
       room--
     }
   }
   choose(MOST_DROPPED, ({ fate }) => fate !== 'passed')
   choose(MOST_OF_CLIENTS, ({ from, to }) => isPerson(from) || isPerson(to))
-  choose(MOST_RECORDS, ({ fate }, type) => fate === 'passed' && (counts.get(messageKind(type)) ?? 0) <= RARE)
+  choose(MOST_RECORDS, ({ fate }, kind) => fate === 'passed' && (counts.get(kind) ?? 0) <= RARE)
   const alike = new Map<string, number>()
-  choose(MOST_COMMON, ({ fate }, type) => {
+  choose(MOST_COMMON, ({ fate }, kind) => {
     if (fate !== 'passed') return false
-    const count = (alike.get(messageKind(type)) ?? 0) + 1
-    alike.set(messageKind(type), count)
+    const count = (alike.get(kind) ?? 0) + 1
+    alike.set(kind, count)
     return count <= MOST_ALIKE
   })
   const records = [...chosen].sort((a, b) => a - b).flatMap((i) => recordOf(seen[i], types[i]))

@@ -5,6 +5,8 @@
  *
  * Attempts only grow within a session, so the highest of each kind stands for all below it.
  */
+import { RecentMap } from '../recent-map.ts'
+
 const MOST_SESSIONS = 4_096
 
 export class Attempts {
@@ -41,17 +43,15 @@ export class Attempts {
 
 /** The highest attempt of each session; the session touched longest ago is forgotten first. */
 class Highest {
-  private readonly bySession = new Map<number, number>()
+  private readonly bySession = new RecentMap<number, number>()
 
   of(session: number): number {
     return this.bySession.get(session) ?? -1
   }
 
   raise(session: number, attempt: number): void {
-    const highest = Math.max(this.of(session), attempt)
-    this.bySession.delete(session)
-    this.bySession.set(session, highest)
-    const oldest = this.bySession.keys().next()
-    if (this.bySession.size > MOST_SESSIONS && !oldest.done) this.bySession.delete(oldest.value)
+    this.bySession.set(session, Math.max(this.of(session), attempt))
+    const { oldest, size } = this.bySession
+    if (size > MOST_SESSIONS && oldest !== null) this.bySession.delete(oldest.key)
   }
 }

@@ -47,6 +47,7 @@ export function readCommand(kind: unknown, fields: readonly unknown[]): ClientCo
   if (typeof f !== 'string' || !isOperand(f, value)) return null
   if ((atMs !== null && !isCount(atMs)) || (fence !== null && typeof fence !== 'string')) return null
   if (op !== null && typeof op !== 'string') return null
+  if (atMs === null && fence === null && op === null) return { kind, client, session, serial, f, key, value }
   const extras = { ...(atMs === null ? {} : { atMs }), ...(fence === null ? {} : { fence }), ...(op === null ? {} : { op }) }
   return { kind, client, session, serial, f, key, value, ...extras }
 }

@@ -19,7 +19,8 @@ export const NOWHERE: Place = { index: 0, term: 0, digest: EMPTY_DIGEST }
 export function chain([a, b]: Digest, bytes: Uint8Array): Digest {
   let x = a
   let y = b
-  for (const byte of bytes) {
+  for (let i = 0; i < bytes.length; i++) {
+    const byte = bytes[i] ?? 0
     x = Math.imul(x ^ byte, 0x01000193)
     y = Math.imul(y ^ byte, 0x5bd1e995) ^ (y >>> 15)
   }

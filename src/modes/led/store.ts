@@ -4,6 +4,7 @@
  */
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId, Facts } from '../../machine/contract.ts'
+import { RecentMap } from '../recent-map.ts'
 import { NO_NUMBER } from '../rpc.ts'
 import type { ClientCommand } from './command.ts'
 import { showLane } from './digest.ts'
@@ -53,8 +54,8 @@ const SESSIONS = 'sessions'
 
 export class Store {
   private readonly stores: Stores
-  /** Least recently used first: a Map keeps insertion order, and use inserts anew. Order comes from the log alone. */
-  private readonly sessions = new Map<number, Session>()
+  /** Least recently used first. That order comes from the log alone. */
+  private readonly sessions = new RecentMap<number, Session>()
   /** Client and request to the session that it opened. */
   private readonly openedBy = new Map<string, number>()
   /** Over every change of the table, in order: so it covers who is used least recently too. */
@@ -118,10 +119,11 @@ export class Store {
   run({ client, session = 0, f, key, value, atMs = 0, fence, op }: Asked): StoreResult {
     // Leaders stamp by clocks of their own: a new one may lag a little behind the last.
     this.newestMs = Math.max(this.newestMs, atMs)
-    return {
-      ...this.stores.apply({ client, session, f, key, value, atMs: this.newestMs, ...(op !== undefined && { op }) }, readFence(fence)),
-      session: 0,
-    }
+    const change = { client, session, f, key, value, atMs: this.newestMs }
+    const answer = this.stores.apply(op === undefined ? change : { ...change, op }, readFence(fence))
+    // Nearly always. A spread costs more than all the rest of a put.
+    if (answer.why === undefined && answer.facts === undefined) return { status: answer.status, value: answer.value, session: 0 }
+    return { ...answer, session: 0 }
   }
 
   /**
@@ -172,12 +174,13 @@ export class Store {
     const known = this.openedBy.get(`${client} ${request}`)
     if (request !== undefined && known !== undefined) return { result: { status: 'ok', value: null, session: known }, expired: null }
     let expired: Applied['expired'] = null
-    const oldest = this.sessions.entries().next()
-    if (this.sessions.size >= this.maxSessions && !oldest.done) {
-      const [session, { client: owner, opened }] = oldest.value
+    const { oldest } = this.sessions
+    if (this.sessions.size >= this.maxSessions && oldest !== null) {
+      const session = oldest.key
+      const { client: owner, opened } = oldest.value
       this.sessions.delete(session)
       this.openedBy.delete(`${owner} ${opened}`)
-      this.changed(`expired ${session}`)
+      this.chain = hashed(this.chain, `expired ${session}`)
       expired = { session, client: owner }
     }
     this.openedBy.set(`${client} ${request}`, index)
@@ -189,11 +192,11 @@ export class Store {
     const session = this.sessions.get(command.session)
     if (session === undefined && this.forgetsEarly) return { result: this.run(command), expired: null }
     if (session === undefined) return { result: { status: 'expired', value: null, session: 0 }, expired: null }
-    this.sessions.delete(command.session)
     const repeated = hasSeen(session, command.serial) && !this.repeats
     const result = repeated ? session.result : this.run(command)
     const isSame = repeated || command.serial === NO_NUMBER
-    this.remember(command.session, isSame ? session : { ...session, serial: command.serial, result })
+    const { client, opened } = session
+    this.remember(command.session, isSame ? session : { client, opened, serial: command.serial, result })
     // An older serial has no reader any more: its client went on to the next.
     return { result: repeated && command.serial < session.serial ? null : result, expired: null }
   }
@@ -201,14 +204,24 @@ export class Store {
   private remember(id: number, session: Session): void {
     const { client, serial, result } = session
     this.sessions.set(id, session)
-    this.changed(`${id} ${client} ${serial} ${result?.status} ${result?.value?.length} ${result?.value?.slice(-DIGESTED_TAIL)}`)
+    // The hash of these words with a space between them. Snapshots hold the chain, so it has to stay what it is.
+    let chain = hashed(this.chain, String(id))
+    chain = hashedWord(chain, client)
+    chain = hashedWord(chain, String(serial))
+    chain = hashedWord(chain, result?.status)
+    chain = hashedWord(chain, result?.value?.length.toString())
+    this.chain = hashedWord(chain, result?.value?.slice(-DIGESTED_TAIL))
   }
+}
 
-  private changed(text: string): void {
-    let chain = this.chain
-    for (let i = 0; i < text.length; i++) chain = Math.imul(chain ^ text.charCodeAt(i), 0x01000193)
-    this.chain = chain
-  }
+function hashed(before: number, text: string): number {
+  let chain = before
+  for (let i = 0; i < text.length; i++) chain = Math.imul(chain ^ text.charCodeAt(i), 0x01000193)
+  return chain
+}
+
+function hashedWord(before: number, word = 'undefined'): number {
+  return hashed(hashed(before, ' '), word)
 }
 
 function resultOf([status, value, why, facts]: Row): StoreResult | null {

@@ -3,7 +3,7 @@
  * never behind an acknowledged entry. An entry is encoded once; the record's bytes are the bytes followers get. A later entry with an index
  * that is already there replaces it and all behind it: truncation needs no record of its own.
  */
-import { decodeList, encode } from '../../machine/codec.ts'
+import { decodeList, encode, encodeBriefly } from '../../machine/codec.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { type ClientCommand, fieldsOf, readCommand } from '../led/command.ts'
 import { isCount } from '../led/shapes.ts'
@@ -46,8 +46,9 @@ export function encodeHard(term: number, vote: EndpointId | null, promiseUs = 0,
   return encode(['hard', term, vote, lostIn, promiseUs])
 }
 
+/** The log and the disk copy its bytes. */
 export function encodeEntry(index: number, term: number, command: Command): DecodedEntry {
-  return { index, term, command, bytes: encode([index, term, command.kind, ...fields(command)]) }
+  return { index, term, command, bytes: encodeBriefly([index, term, command.kind, ...fields(command)]) }
 }
 
 function fields(command: Command): unknown[] {
@@ -69,9 +70,9 @@ export function decodeRecord(bytes: Uint8Array): LogRecord | null {
     const note = readNote(parts.slice(1))
     return note === null ? null : { kind: 'snapshot', note }
   }
-  const [index, term, kind, ...rest] = parts
+  const [index, term, kind] = parts
   if (!isCount(index) || index === 0 || !isCount(term) || term === 0) return null
-  const command = decodeCommand(kind, rest)
+  const command = decodeCommand(kind, parts.slice(3))
   return command === null ? null : { kind: 'entry', entry: { index, term, command, bytes } }
 }
 

@@ -62,7 +62,7 @@ export class RaftLog {
   /** The record of an entry, as stored and as followers get it. */
   bytesAt(index: number): Uint8Array {
     const bytes = this.records.at(index - 1)
-    assert(bytes !== undefined, `the log has no entry ${index}`)
+    assert(bytes !== undefined, () => `the log has no entry ${index}`)
     return bytes
   }
 
@@ -103,13 +103,13 @@ export class RaftLog {
   placeAt(index: number): Place {
     if (index === this.dropped.index) return this.dropped
     const [term, a, b] = [this.terms.at(index - 1), this.digests[0].at(index - 1), this.digests[1].at(index - 1)]
-    assert(term !== undefined && a !== undefined && b !== undefined, `the log has no entry ${index}`)
+    assert(term !== undefined && a !== undefined && b !== undefined, () => `the log has no entry ${index}`)
     return { index, term, digest: [a, b] }
   }
 
   append(entry: DecodedEntry, position: number): void {
-    assert(entry.index === this.last + 1, `entry ${entry.index} leaves a gap after ${this.last}`)
-    assert(entry.term >= this.lastTerm, `term ${entry.term} at ${entry.index} falls behind term ${this.lastTerm}`)
+    assert(entry.index === this.last + 1, () => `entry ${entry.index} leaves a gap after ${this.last}`)
+    assert(entry.term >= this.lastTerm, () => `term ${entry.term} at ${entry.index} falls behind term ${this.lastTerm}`)
     const [a, b] = chain(this.placeAt(this.last).digest, entry.bytes)
     this.digests[0].push(a)
     this.digests[1].push(b)
@@ -165,7 +165,7 @@ export class RaftLog {
   /** True if it moved. The commit index never goes back. */
   commitTo(index: number): boolean {
     if (index <= this.commitIndex) return false
-    assert(index <= this.last, `commit ${index} is beyond the last entry ${this.last}`)
+    assert(index <= this.last, () => `commit ${index} is beyond the last entry ${this.last}`)
     this.commitIndex = index
     return true
   }
@@ -190,10 +190,9 @@ export class RaftLog {
     const out: Uint8Array[] = []
     let total = 0
     for (let index = first; index <= this.last; index++) {
-      const bytes = this.bytesAt(index)
-      total += bytes.length
+      total += this.sizeAt(index)
       if (out.length > 0 && total > budget) break
-      out.push(bytes)
+      out.push(this.bytesAt(index))
     }
     return out
   }

@@ -131,7 +131,7 @@ export class RaftNode implements Machine {
 
   private stored(upTo: number): void {
     const { raft } = this
-    assert(upTo <= raft.position, `stored ${upTo} was never written (${raft.position})`)
+    assert(upTo <= raft.position, () => `stored ${upTo} was never written (${raft.position})`)
     // Completions may come out of order; a later one covers the earlier.
     raft.durable = Math.max(raft.durable, upTo)
     dropReplaced(raft)

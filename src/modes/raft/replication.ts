@@ -14,6 +14,9 @@ import { tellDeleted, tellLate } from './write-fates.ts'
 
 type Of<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }>
 
+/** The appends of this step that have entries. Followers that need the same one get the same object, and it is encoded once. */
+type Made = Of<'append'>[]
+
 /** One step sends a follower at most this many appends, whatever the window holds. */
 const MOST_APPENDS_A_STEP = 64
 
@@ -22,13 +25,14 @@ export function replicate(raft: RaftState): void {
   const { leadership, nowUs } = raft
   if (leadership === null) return
   leadership.nextSendUs = releaseEntries(raft)
+  const made: Made = []
   for (const peer of leadership.progress.values()) {
     if (peer.next < raft.log.first) {
       sendSnapshot(raft, peer)
       continue
     }
     if (peer.sending !== null) endSending(raft, peer)
-    for (let sent = 0; sent < MOST_APPENDS_A_STEP && mustAppend(raft, peer); sent++) sendAppend(raft, peer)
+    for (let sent = 0; sent < MOST_APPENDS_A_STEP && mustAppend(raft, peer); sent++) sendAppend(raft, peer, made)
     const dueUs = commitDueUs(raft, peer)
     if (dueUs <= nowUs) tellCommit(raft, peer)
     else leadership.nextSendUs = Math.min(leadership.nextSendUs, dueUs)
@@ -41,19 +45,31 @@ function mustAppend(raft: RaftState, peer: Progress): boolean {
   return peer.state === 'probe' || peer.next <= (raft.leadership?.released ?? 0)
 }
 
-function sendAppend(raft: RaftState, peer: Progress): void {
+function sendAppend(raft: RaftState, peer: Progress, made: Made): void {
   const room = peer.mayAppend(raft.options.inflight, raft.options.inflightBytes)
   peer.nudged = false
-  const entries = room ? raft.log.batch(peer.next, raft.options.batchBytes) : []
-  const prevIndex = peer.next - 1
-  const prevTerm = raft.log.termAt(prevIndex)
-  assert(prevTerm !== null, `next ${peer.next} of ${peer.id} is beyond the log`)
-  const commit = raft.log.commit
-  raft.send(peer.id, { type: 'append', term: raft.term, prevIndex, prevTerm, commit, entries })
+  const append = room ? fullAppend(raft, peer, made) : appendOf(raft, peer, [])
+  const { prevIndex, commit, entries } = append
+  raft.send(peer.id, append)
   const bytes = entries.reduce((sum, entry) => sum + entry.length, 0)
   if (peer.state === 'probe' || entries.length > 0) peer.sent(prevIndex + entries.length, bytes, raft.options.inflight)
   // Only a follower that is known to match can be said to have been told.
   if (peer.state === 'replicate') peer.toldCommit = Math.max(peer.toldCommit, Math.min(commit, prevIndex + entries.length))
+}
+
+function fullAppend(raft: RaftState, peer: Progress, made: Made): Of<'append'> {
+  const known = made.find(({ prevIndex }) => prevIndex === peer.next - 1)
+  if (known !== undefined) return known
+  const append = appendOf(raft, peer, raft.log.batch(peer.next, raft.options.batchBytes))
+  made.push(append)
+  return append
+}
+
+function appendOf({ log, term }: RaftState, peer: Progress, entries: readonly Uint8Array[]): Of<'append'> {
+  const prevIndex = peer.next - 1
+  const prevTerm = log.termAt(prevIndex)
+  assert(prevTerm !== null, () => `next ${peer.next} of ${peer.id} is beyond the log`)
+  return { type: 'append', term, prevIndex, prevTerm, commit: log.commit, entries }
 }
 
 /** Tells a follower how far the log is committed, unless it knows. Its own reads wait for that. */

@@ -150,3 +150,13 @@ describe('limits', () => {
     expect(tooLarge('k', [null, 'v'.repeat(65_537)])).toBe(true)
   })
 })
+
+test('the hash of the sessions is the one that snapshots of earlier versions hold', () => {
+  const store = new Store(2, 'none')
+  store.apply(1, { kind: 'open', client: 'c1', request: 'a' })
+  store.apply(2, { kind: 'open', client: 'c2', request: 'b' })
+  run(store, 1, 'put', 'é')
+  run(store, 2, 'append', 'x'.repeat(70))
+  store.apply(5, { kind: 'open', client: 'c3', request: 'c' })
+  expect([store.sessionDigest, store.session(2)]).toEqual(['2bf88820', null])
+})

@@ -1,7 +1,7 @@
 /** The first store on Raft: keys and their values. */
 import { AssertionFailed } from '../../../machine/assert.ts'
 import { compute, isDecimal } from '../../../machine/decimal.ts'
-import { MAX_VALUE_BYTES, utf8Length } from '../../limits.ts'
+import { fits, MAX_VALUE_BYTES } from '../../limits.ts'
 import type { Change, Row, StateMachine, StoreAnswer } from '../state-machine.ts'
 import { SortedMap } from './sorted-map.ts'
 
@@ -68,7 +68,7 @@ export class Keys implements StateMachine {
   }
 
   #set(key: string, value: string, told: string | null): StoreAnswer {
-    if (utf8Length(value) > MAX_VALUE_BYTES) return answer('too-large')
+    if (!fits(value, MAX_VALUE_BYTES)) return answer('too-large')
     this.#values.set(key, value)
     return answer('ok', told)
   }

@@ -29,13 +29,14 @@ export class Stores {
 
   apply(change: Change, fence: Fence | null): StoreAnswer {
     const name = storeOf(change.f)
-    assert(name !== null, `no store has the operation ${change.f}`)
+    assert(name !== null, () => `no store has the operation ${change.f}`)
     const why = fence === null ? null : whyFenced(fence, this.#locks.newest(fence.lock))
-    const facts = fence === null ? {} : { facts: { lock: fence.lock, token: fence.token } }
+    const facts = fence === null ? null : { facts: { lock: fence.lock, token: fence.token } }
     if (why !== null && this.#bug !== 'no-fence') return { status: 'old-token', value: null, why, ...facts }
     const instead = name === 'keys' ? (this.#owner?.instead(change) ?? null) : null
     if (instead !== null) return instead
-    const answer = { ...this.#store(name).apply(change), ...facts }
+    const own = this.#store(name).apply(change)
+    const answer = facts === null ? own : { ...own, ...facts }
     if (name === 'keys') this.#owner?.ran(change, answer)
     return answer
   }
@@ -47,7 +48,7 @@ export class Stores {
 
   #store(name: StoreName): StateMachine {
     const store = this.#all[name]
-    assert(store !== undefined, `there is no store ${name} here`)
+    assert(store !== undefined, () => `there is no store ${name} here`)
     return store
   }
 
