@@ -6,7 +6,7 @@ export interface Room {
   /** So many begin without a look at the machine. */
   readonly sure: number
   readonly most: number
-  /** So many hardly ever wait for a processor, if the machine has nothing else to do. */
+  /** So many seldom wait too long for a processor, if the machine has nothing else to do. */
   readonly few: number
   /** Whether it has time for one more. The answer takes a while. */
   isIdle(): Promise<boolean>
@@ -15,6 +15,8 @@ export interface Room {
 /** A lab of five servers that mostly waits takes a quarter of a processor. With seven on two, most of them wait too long (waiting.ts). */
 const MOST_A_PROCESSOR = 3
 const MOST = 64
+/** Four labs on two processors wait 14 % of the time, which is almost too long. */
+const FEW_A_PROCESSOR = 1.5
 /** Of all processors. With one more above this the labs disturb each other. What they disturb runs again alone, and that takes longer. */
 const MOST_BUSY = 0.75
 /** The first run of a process costs most. Several of these close together spoil the runs beside them. */
@@ -23,8 +25,9 @@ const LOOK_MS = 8_000
 /** `jobs`: as many as the teacher wants; null: as many as fit. */
 export function roomFor(jobs: number | null): Room {
   const processors = availableParallelism()
-  if (jobs !== null) return { sure: jobs, most: jobs, few: Math.min(jobs, processors), isIdle }
-  return { sure: processors, most: Math.min(MOST, processors * MOST_A_PROCESSOR), few: processors, isIdle }
+  const few = Math.min(MOST, Math.floor(processors * FEW_A_PROCESSOR))
+  if (jobs !== null) return { sure: jobs, most: jobs, few: Math.min(jobs, few), isIdle }
+  return { sure: processors, most: Math.min(MOST, processors * MOST_A_PROCESSOR), few, isIdle }
 }
 
 /** Never where the system does not tell. */
