@@ -18,6 +18,8 @@ export interface ProbeView {
   readonly helpers: readonly HelperView[]
   /** When the last answer came through each of them, nodes and helpers; one without any is not in it. */
   readonly answeredMs: ReadonlyMap<EndpointId, number>
+  /** Nodes whose last answer is to a question from before the last fault, or its undoing. None if left out. */
+  readonly unproven?: readonly EndpointId[]
   /** Mode.summarize: what the nodes themselves say is not whole. */
   readonly concern: Concern
   /** What was observed last. */
@@ -40,7 +42,7 @@ export function answerWindowMs(nodes: number): number {
   return Math.max(ANSWER_WINDOW_MS, ROUNDS * SHORTEST_TURN_MS * nodes)
 }
 
-export function observe({ nowMs, members, helpers, answeredMs, concern, previous }: ProbeView): Observation {
+export function observe({ nowMs, members, helpers, answeredMs, unproven = [], concern, previous }: ProbeView): Observation {
   const windowMs = answerWindowMs(members.length)
   const isSilent = (id: EndpointId): boolean => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs
   const silent = members.filter(isSilent)
@@ -57,6 +59,8 @@ export function observe({ nowMs, members, helpers, answeredMs, concern, previous
   if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
   // Between two leaders answers are still fresh, but nobody can say that a member came back meanwhile: what was, stays.
   if (concern.kind === 'unclear' && previous !== 'healthy') return { state: 'degraded', why: concern.why }
+  // A new leader does not miss the old one yet, and the last answer through that one may still be fresh. It must answer again first.
+  if (previous === 'degraded' && unproven.length > 0) return { state: 'degraded', why: whySilent(unproven, concern) }
   return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer` }
 }
 

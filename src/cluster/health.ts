@@ -131,7 +131,8 @@ export class HealthWatch {
       if (state !== 'live') return [{ id, up: false }]
       return judged.includes(id) ? [{ id, up: true }] : []
     })
-    const observed = observe({ nowMs, members, helpers, answeredMs, concern, previous })
+    const unproven = this.#probe.unproven().filter((id) => members.includes(id))
+    const observed = observe({ nowMs, members, helpers, answeredMs, unproven, concern, previous })
     const predicted = this.#predict()
     const before = { observed: this.#observed, predicted: this.#predicted }
     const time = clock.nowNs()

@@ -69,6 +69,17 @@ describe('observed', () => {
     expect(observe({ ...view, previous: 'unhealthy' }).state).toBe('degraded')
   })
 
+  test('an answer from before the fault does not make a cluster healthy again', () => {
+    const members = ['n1', 'n2', 'n3']
+    const answeredMs = new Map(members.map((id) => [id, 9_000]))
+    const concern = { kind: 'none', settling: 'n1 has just become leader' } as const
+    const view = { nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'degraded' } as const
+    expect(observe({ ...view, unproven: ['n3'] })).toEqual({ state: 'degraded', why: 'n1 has just become leader' })
+    expect(observe({ ...view, unproven: [] }).state).toBe('healthy')
+    // Each command asks everybody anew. That alone is no news.
+    expect(observe({ ...view, unproven: ['n3'], previous: 'healthy' }).state).toBe('healthy')
+  })
+
   test('of a hundred nodes an answer counts until the next round has passed, since the probe does not ask faster', () => {
     const hundred = Array.from({ length: 100 }, (_, i) => `n${i + 1}`)
     const view = { nowMs: 10_000, helpers: [], members: hundred, concern: { kind: 'none' }, previous: 'healthy' } as const
