@@ -121,7 +121,7 @@ export class Store {
     this.newestMs = Math.max(this.newestMs, atMs)
     const change = { client, session, f, key, value, atMs: this.newestMs }
     const answer = this.stores.apply(op === undefined ? change : { ...change, op }, readFence(fence))
-    // Nearly always. A spread costs more than all the rest of a put.
+    // Nearly always. V8 makes a spread of such mixed objects slowly.
     if (answer.why === undefined && answer.facts === undefined) return { status: answer.status, value: answer.value, session: 0 }
     return { ...answer, session: 0 }
   }
