@@ -9,6 +9,7 @@ import { Recorder } from '../../src/history/recorder.ts'
 import { kernelDrops } from '../../src/host/kernel-drops.ts'
 import { seeded } from '../../src/machine/random.ts'
 import { startShim } from '../../src/net/shim.ts'
+import type { Shim } from '../../src/net/types.ts'
 import { leading, openReal, type Real, RUN_ID } from '../cluster/real.ts'
 import { until } from '../cluster/until.ts'
 import { expectedDrops, Hostility } from './hostile.ts'
@@ -141,17 +142,29 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
     return id.startsWith('n')
   }
 
+  /** Datagrams that one side has sent, and that the other has neither got nor lost. */
+  async function uncounted(): Promise<{ readonly toShim: number; readonly fromShim: number }> {
+    const report = await shim.report()
+    const { passed, dropped } = totalsOf(report)
+    const lostAtTap = (await kernelDrops(tap.localPorts())) ?? 0
+    return {
+      toShim: tap.relayed + sent.shim + sent.shimStrangers - (report.strangers + passed + dropped + (report.kernelDrops ?? 0)),
+      fromShim: passed - (tap.delivered + lostAtTap),
+    }
+  }
+
   /** Every datagram is somewhere: passed on, dropped by the kernel (which says so), or dropped and counted by its reason. */
   async function addsUp(): Promise<void> {
+    // Heartbeats go on for ever. One that is under way is counted by the tap and not yet by the shim, or the other way round.
+    tap.passes = false
+    await expect.poll(uncounted, { timeout: 10_000 }).toEqual({ toShim: 0, fromShim: 0 })
     const report = await shim.report()
     const hosts = real.cluster.ids.map((id) => real.cluster.hostStatus(id))
     const reasons = Object.fromEntries(
       REASONS.map((reason) => [reason, hosts.reduce((sum, host) => sum + (host?.dropped[reason] ?? 0), 0)]),
     )
     const strangersHeard = hosts.reduce((sum, host) => sum + (host?.dropped['unknown-sender'] ?? 0), 0)
-    const links = Object.values(report.links)
-    const passed = links.reduce((sum, link) => sum + link.passed, 0)
-    const dropped = links.reduce((sum, link) => sum + Object.values(link.dropped).reduce((a, b) => a + b, 0), 0)
+    const { passed, dropped } = totalsOf(report)
     const lost = {
       shim: report.kernelDrops ?? 0,
       nodes: hosts.reduce((sum, host) => sum + (host?.kernelDrops ?? 0), 0),
@@ -160,8 +173,6 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
     console.log(
       JSON.stringify({ sent: { ...sent, reasons: Object.fromEntries(sent.reasons) }, reasons, strangersHeard, passed, dropped, lost }),
     )
-    expect(report.strangers + passed + dropped + lost.shim).toBe(tap.relayed + sent.shim + sent.shimStrangers)
-    expect(tap.delivered + lost.tap).toBe(passed)
     expect(strangersHeard).toBeLessThanOrEqual(sent.processStrangers)
     expect(strangersHeard + lost.nodes).toBeGreaterThanOrEqual(sent.processStrangers)
     const unsure = lost.shim + lost.nodes + lost.tap
@@ -176,6 +187,14 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
     }
   }
 })
+
+function totalsOf(report: Awaited<ReturnType<Shim['report']>>): { readonly passed: number; readonly dropped: number } {
+  const links = Object.values(report.links)
+  return {
+    passed: links.reduce((sum, link) => sum + link.passed, 0),
+    dropped: links.reduce((sum, link) => sum + Object.values(link.dropped).reduce((a, b) => a + b, 0), 0),
+  }
+}
 
 async function recordedClient(real: Real, recorder: Recorder, id: string): Promise<Client> {
   const { mode, settings, clock, cluster } = real

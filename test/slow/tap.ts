@@ -32,6 +32,8 @@ export class Tap {
   relayed = 0
   /** Datagrams handed to processes, the tap's own apart. */
   delivered = 0
+  /** False: what endpoints send goes no further, so that the counts come to rest. */
+  passes = true
 
   constructor(shim: Shim) {
     this.#shim = shim
@@ -102,7 +104,7 @@ export class Tap {
   }
 
   #sent(from: EndpointId | null, to: EndpointId, bytes: Uint8Array): void {
-    if (from === null) return
+    if (from === null || !this.passes) return
     this.#remember({ from, to, bytes })
     this.relayed++
     this.toShim(from, to, bytes)
