@@ -14,7 +14,7 @@ import { tellDeleted, tellLate } from './write-fates.ts'
 
 type Of<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }>
 
-/** The appends of this step that have entries. Followers that need the same one get the same object, and it is encoded once. */
+/** The appends that this step has made from the log. Followers that need the same one get the same object, and it is encoded once. */
 type Made = Of<'append'>[]
 
 /** One step sends a follower at most this many appends, whatever the window holds. */
