@@ -105,7 +105,7 @@ function verdictOf(judged: readonly Judged[], broken: readonly InvariantRow[]): 
 function soFar(rules: readonly InvariantRow[], { ok }: Tally): string {
   if (ok === 0) return 'not checked: nothing was asked of the store'
   if (!rules.some(({ holds }) => holds === true)) return 'not checked'
-  return 'no rule was broken; for a full verdict, type check before you leave'
+  return 'no rule was broken; next time, type check for a full verdict'
 }
 
 function factWords({ facts, leader, term, led }: Scene): readonly string[] {

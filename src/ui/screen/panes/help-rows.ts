@@ -95,6 +95,8 @@ function signsTopic(led: ShownWords | null, style: Style): Topic {
       [of('healthy', 'degraded', 'unhealthy'), 'works; works, but servers or links are missing; does not work'],
       [of('fault', 'undone'), 'something was broken, or mended'],
       [style.ascii ? '+--+' : '╭──╮', 'a frame around servers that reach each other; red: clients get no answer there'],
+      ['f=2', 'in the top row: the store is made to work while so many nodes are down'],
+      ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
     ],
   }
 }

@@ -385,6 +385,13 @@ describe('help', () => {
     expect(all).not.toMatch(/leader|leads|follow|\blog\b|Oslo|Raft|Dynamo/)
   })
 
+  it('explains the numbers of the top row', () => {
+    const input = { topic: 3, views, banner: healthyScene.banner, led: healthyScene.led, dashboard: null }
+    expect(texts(helpRows(input, { columns: 80, rows: 19 }, style)).join('\n')).toMatch(
+      /f=2 +in the top row[\s\S]*p50 3 +p99 9 ms +half of/,
+    )
+  })
+
   it('says all of it on a small screen, and starts what has no room beside its word below itself', () => {
     const area = { columns: 80, rows: 19 }
     for (const topic of [0, 1, 2, 3, 4]) {
