@@ -29,6 +29,8 @@ const KERNEL_DROPS_EVERY = 10
 /** A lab that does not read must not keep a halted node alive. */
 const LAST_WORD_MS = 500
 
+type Question = Extract<ToChild, { type: 'inspect' }>
+
 export class NodeProgram {
   readonly #config: NodeConfig
   readonly #line = new ParentLine()
@@ -46,6 +48,8 @@ export class NodeProgram {
   #tornBytes = 0
   #replayedBytes = 0
   #halted = false
+  /** Questions that came before the first turn; null after it. Until then the machine has not read its disk, and would answer as a new one. */
+  #early: Question[] | null = []
 
   constructor(config: NodeConfig) {
     this.#config = config
@@ -137,9 +141,8 @@ export class NodeProgram {
         this.#lifeline.setSiblings(message.pids)
         break
       case 'inspect':
-        this.#line.send({ type: 'inspected', id: message.id, answer: core.inspect(message.query) })
-        // It may have to ask another one first.
-        if (message.query.what === 'offset') endpoint.wake()
+        if (this.#early === null) this.#answer(message)
+        else this.#early.push(message)
         break
       case 'control':
         core.control(message.control)
@@ -155,6 +158,14 @@ export class NodeProgram {
       case 'watch-key':
         this.#watchedKey = message.key
     }
+  }
+
+  /** A node that has halted does not answer: an answer tells the lab that the node lives. */
+  #answer({ id, query }: Question): void {
+    if (this.#core === null || this.#halted) return
+    this.#line.send({ type: 'inspected', id, answer: this.#core.inspect(query) })
+    // It may have to ask another one first.
+    if (query.what === 'offset') this.#endpoint?.wake()
   }
 
   #go(addresses: Addresses, endpoint: Endpoint): void {
@@ -177,6 +188,9 @@ export class NodeProgram {
     this.#replayedBytes = 0
     // Who hears the first answer of a new leader must not take it for a follower.
     if (this.#statuses === 0 || events.some(({ type }) => type === lead)) this.#report()
+    if (this.#early === null) return
+    for (const question of this.#early) this.#answer(question)
+    this.#early = null
   }
 
   /** Beside the turns: the machine hears of it in a later one. */

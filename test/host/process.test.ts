@@ -56,6 +56,21 @@ describe('a node as a process: what it tells the lab', () => {
   })
 })
 
+describe('a node as a process: when it answers the lab', () => {
+  it('asked before its first turn, it answers with what it has read from its disk', async () => {
+    const dataDir = bench.dataDir()
+    const first = await bench.start(dataDir)
+    await bench.put('before the restart')
+    await first.kill()
+    const second = bench.spawn(bench.config(dataDir, { incarnation: 2 }))
+    await second.bound()
+    const answer = second.inspect()
+    second.tell({ type: 'go', addresses: {} })
+    expect(await answer).toMatchObject({ records: ['before the restart'], incarnation: 2 })
+    await second.kill()
+  })
+})
+
 describe('a node as a process: its disk', () => {
   it.each(['always', 'batch'] as const)('in %s mode, is durable before it replies: the mark covers what was answered', async (sync) => {
     const dataDir = bench.dataDir()
