@@ -8,6 +8,8 @@ import type { Run } from '../run/run.ts'
 import { pause, type Scope } from '../scope.ts'
 
 const RECOVER_MS = 20_000
+/** A node that halts is gone within this time, on a busy machine too. */
+const HALTING_MS = 3_000
 
 /** Undoes every fault, then waits until the cluster is healthy again, or as healthy as lost disks allow. */
 export async function executeRecover({ run, session, signal }: Scope): Promise<Done> {
@@ -22,8 +24,10 @@ export async function executeRecover({ run, session, signal }: Scope): Promise<D
   ]
   run.chaos = null
   await chaos?.stop()
-  const refusals = await undoAll(run)
-  const did = [...ended, ...undone(broken, inState(run, 'dead'))]
+  await undoFaults(run, broken)
+  const dead = inState(run, 'dead')
+  const refusals = await restartAll(run, dead)
+  const did = [...ended, ...undone({ ...broken, dead }, inState(run, 'dead'))]
   const lost = processesOf(run).filter((id) => run.lostForGood(id))
   const told = (end: string): string => (did.length === 0 ? end : `${did.join(', ')}; ${end}`)
   const voteless = `${lost.join(' ')} lost the disk and cannot vote`
@@ -105,8 +109,8 @@ function undone({ dead, asleep, clocks, disks, network }: Broken, stillDead: rea
   ]
 }
 
-/** Answers what it could not bring back: a node whose disk is damaged refuses to start, and says why. */
-async function undoAll(run: Run): Promise<readonly string[]> {
+/** All but the deaths. */
+async function undoFaults(run: Run, { disks }: Broken): Promise<void> {
   run.cluster.setClock(processesOf(run), STEADY_CLOCK)
   run.cluster.setDisk(processesOf(run), SOUND_DISK)
   await run.cluster.wake(inState(run, 'asleep'))
@@ -114,7 +118,13 @@ async function undoAll(run: Run): Promise<readonly string[]> {
   run.plan.clearLinks()
   run.plan.released()
   await run.applyNetwork('recover')
-  const starts = await Promise.allSettled(inState(run, 'dead').map((id) => run.cluster.restart([id])))
+  // A node may be halting just now because of its disk. After this question it has a sound disk, or it is dead.
+  await Promise.all(disks.map((id) => run.cluster.inspect(id, { what: 'status' }, HALTING_MS)))
+}
+
+/** Answers what it could not bring back: a node whose disk is damaged refuses to start, and says why. */
+async function restartAll(run: Run, dead: readonly EndpointId[]): Promise<readonly string[]> {
+  const starts = await Promise.allSettled(dead.map((id) => run.cluster.restart([id])))
   run.faulted('recover')
   return starts.flatMap((start) => (start.status === 'rejected' ? [answerTo(start.reason).text ?? ''] : []))
 }
