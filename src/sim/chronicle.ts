@@ -35,8 +35,7 @@ export class Chronicle {
   }
 
   say(text: string): void {
-    this.note('fault', '', text)
-    this.#row(text)
+    this.#tell(text, text)
   }
 
   asks(client: EndpointId, operation: Operation): void {
@@ -44,13 +43,16 @@ export class Chronicle {
     this.note('invoke', client, `${operation.f} ${operation.key} ${value}`)
     const shown = operation.value === null ? '' : ` ${value.slice(0, ROW_VALUE)}`
     const via = operation.via === undefined ? '' : ` via ${operation.via}`
-    this.say(`${client} asks ${operation.f} ${operation.key}${shown}${via}`)
+    const text = `${client} asks ${operation.f} ${operation.key}${shown}${via}`
+    const fence = operation.options?.fence
+    this.#tell(text, fence === undefined ? text : `${text} fence=${fence}`)
   }
 
   hears(client: EndpointId, result: OperationResult): void {
     this.note('result', client, JSON.stringify(result))
     const answer = result.outcome === 'ok' ? (result.value ?? '').slice(-ROW_VALUE) : (result.code ?? '')
-    this.say(`${client} hears ${result.outcome} ${answer}`.trimEnd())
+    const text = `${client} hears ${result.outcome} ${answer}`.trimEnd()
+    this.#tell(text, text.replaceAll('\n', '; '))
   }
 
   /** A row when the node's line changed, and one for each event that people would see. */
@@ -65,6 +67,12 @@ export class Chronicle {
       const text = mode.describe(id, event)
       if (text !== null) this.#row(text)
     }
+  }
+
+  /** `noted` goes into the hash of the run, so its words stay as they are. */
+  #tell(noted: string, shown: string): void {
+    this.note('fault', '', noted)
+    this.#row(shown)
   }
 
   #row(text: string): void {

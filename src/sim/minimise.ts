@@ -126,15 +126,17 @@ class Search {
       ['a calm network', { network: CALM }],
       ['quick disks', { syncUs: [100, 200] }],
       ['timers on time', { timerLateUs: 0 }],
-      ...this.#usualSettings(),
     ]
-    for (const [words, change] of tries) {
-      if (this.#calmed.includes(words) || !this.#mayTry()) continue
-      if (this.#breaks(this.#recorded, { ...this.#changes, ...change })) this.#calmed.push(words)
-    }
+    for (const [words, change] of tries) this.#try(words, change)
+    for (const [words, change] of this.#usualSettings()) this.#try(words, change)
   }
 
-  /** Each setting that the seed has drawn otherwise, as people start. */
+  #try(words: string, change: ScenarioChanges): void {
+    if (this.#calmed.includes(words) || !this.#mayTry()) return
+    if (this.#breaks(this.#recorded, { ...this.#changes, ...change })) this.#calmed.push(words)
+  }
+
+  /** Each setting that the seed has drawn otherwise, as people start. One at a time: each builds on what was changed before it. */
   *#usualSettings(): Generator<readonly [string, ScenarioChanges]> {
     const { mode, seed } = this.#options
     const { settings: drawn, nodes } = drawTrial(mode, seed).scenario

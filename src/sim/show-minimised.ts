@@ -9,6 +9,12 @@ interface Request {
   readonly bug?: string
 }
 
+const HOW_TO_READ = [
+  '',
+  'Each row begins with the time in milliseconds. docs/simulator.md explains the rows.',
+  'Rows after "peace" are a last test that the cluster works. Its cuts and operations are not counted below.',
+]
+
 /** 0: the seed breaks nothing; 1: it does, and was made small. */
 export function showMinimised({ mode, seed, bug }: Request, print: (line: string) => void): number {
   const broken = { mode, seed, ...(bug !== undefined && { bug }) }
@@ -19,6 +25,7 @@ export function showMinimised({ mode, seed, bug }: Request, print: (line: string
   }
   const { recorded, changes, result } = found
   simulate({ ...broken, recorded, changes, onRow: print })
+  for (const line of HOW_TO_READ) print(line)
   print(`${result.violation?.invariant}: ${result.violation?.why}`)
   print(`seed ${seed}: ${result.scenario}; ${left(found)}`)
   return 1

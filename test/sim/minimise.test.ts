@@ -43,6 +43,13 @@ describe('a run that broke a rule', () => {
   })
 })
 
+test('every setting that is said to be as usual is so in what is left', () => {
+  const small = minimise({ mode: raft, seed: firstCaught(() => {}).seed, bug })
+  const said = small?.calmed.filter((words) => words.includes('=')) ?? []
+  expect(said.length).toBeGreaterThan(1)
+  expect(Object.entries(small?.changes.settings ?? {}).map((setting) => setting.join('='))).toEqual(expect.arrayContaining(said))
+})
+
 test('faults that went on until enough was done are all done again before peace', () => {
   // In one second no seed does enough.
   const changes = { chaosUs: 1_000_000 }
