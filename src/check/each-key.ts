@@ -5,14 +5,17 @@ import type { Checker, Verdict } from './types.ts'
 /** Operations of workloads that are about one thing; the lab's own store has other words, and keys of its own. */
 const ABOUT_ONE: ReadonlySet<string> = new Set(['read', 'enqueue', 'dequeue', 'transfer', 'push', 'take', 'done', 'queue'])
 
-/** The same model where a history has many keys: a set, a counter or a queue each. */
-export function eachKey(checker: Checker): Checker {
+/** The same model where a history has many keys: a set, a counter or a queue each. A key that `isUnused` counts only where all are. */
+export function eachKey(checker: Checker, isUnused: (verdict: Verdict) => boolean = () => false): Checker {
   return {
     ...checker,
     check(history, limits, ...more) {
       if (!history.some(({ f, key }) => key !== null && ABOUT_ONE.has(f))) return checker.check(history, limits, ...more)
       const keys = [...positionsByKey(history)]
-      return together(keys.map(([key, places]) => [key, checkPart(checker, history, places, limits, ...more)]))
+      return together(
+        keys.map(([key, places]) => [key, checkPart(checker, history, places, limits, ...more)]),
+        isUnused,
+      )
     },
   }
 }
@@ -28,8 +31,10 @@ function positionsByKey(history: readonly HistoryEvent[]): Map<string, number[]>
 }
 
 /** The worst of them, with the name of its key. */
-function together(verdicts: readonly (readonly [string, Verdict])[]): Verdict {
-  const sum = (count: (verdict: Verdict) => number): number => verdicts.reduce((total, [, verdict]) => total + count(verdict), 0)
+function together(all: readonly (readonly [string, Verdict])[], isUnused: (verdict: Verdict) => boolean): Verdict {
+  const used = all.filter(([, verdict]) => !isUnused(verdict))
+  const verdicts = used.length > 0 ? used : all
+  const sum = (count: (verdict: Verdict) => number): number => all.reduce((total, [, verdict]) => total + count(verdict), 0)
   const counts = { operations: sum(({ operations }) => operations), open: sum(({ open }) => open) }
   const worst =
     verdicts.find(([, { verdict }]) => verdict === 'invalid') ?? verdicts.find(([, { verdict }]) => verdict === 'unknown') ?? verdicts[0]

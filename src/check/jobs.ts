@@ -18,6 +18,13 @@ export const jobs: Checker = {
   },
 }
 
+const NO_JOB = 'no job was put in, so none could be lost'
+
+/** Of a queue at which somebody only looked. */
+export function isUnused({ why }: Verdict): boolean {
+  return why === NO_JOB
+}
+
 interface Taken {
   readonly operation: Operation
   /** Which time it was. */
@@ -46,7 +53,15 @@ function judge(operations: readonly Operation[], all: readonly Job[]): Judged {
   const lost = missing(operations, all) ?? tooFewLeft(operations)
   if (lost !== null) return lost
   const put = all.filter((job) => job.put !== null).length
-  if (put === 0) return { verdict: 'unknown', why: 'no job was put in, so none could be lost', witness: [] }
+  const cameOut = all.filter(({ taken }) => taken.length > 0).length
+  if (put + cameOut === 0) return { verdict: 'unknown', why: NO_JOB, witness: [] }
+  // Jobs of an earlier run, or of a push whose outcome nobody knows.
+  if (put === 0)
+    return {
+      verdict: 'valid',
+      why: `${plural(cameOut, 'job')} came out, never to two workers at once; none was put in for certain`,
+      witness: [],
+    }
   const done = all.filter((job) => job.done.some(({ outcome }) => outcome === 'ok')).length
   const again = all.filter(({ taken }) => taken.length > 1).length
   const repeated = again === 0 ? '' : `; ${again} came more than once, in its time`

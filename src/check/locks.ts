@@ -89,6 +89,7 @@ function oldToken(lock: string, told: readonly Told[]): Judged | null {
 function sentence(lock: string, { token, kind, operation }: Told): string {
   const name = actor(operation.invoke)
   if (kind === 'used') return `${name}'s ${operation.f} of ${operation.key} happened under token ${token} of ${lock}`
+  if (token === 0) return `${lock} told ${name} that it had never given out a token`
   return kind === 'given' ? `${lock} gave token ${token} to ${name}` : `${lock} told ${name} of token ${token}`
 }
 

@@ -48,8 +48,8 @@ export const models: ReadonlyMap<string, Checker> = new Map(
       check: (history: readonly HistoryEvent[], limits: CheckLimits): Verdict =>
         checkLinearizable(history.map(lockAsCas), limits, { initial: FREE, answers: false, refusedCas: 'none' }),
     },
-    ...[nothingLost, versions, sessions, staleness, ...[set, setFull, counter].map(eachKey)].map(ofKeys),
-    ...[queue, bank].map(eachKey),
+    ...[nothingLost, versions, sessions, staleness, ...[set, setFull, counter].map((one) => eachKey(one))].map(ofKeys),
+    ...[queue, bank].map((one) => eachKey(one)),
     availability,
     available,
     locks,

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operations.ts'
 import type { HistoryEvent } from '../history/types.ts'
 import { eachKey } from './each-key.ts'
 import { countedOperations, elementOf, linesOfOperations, someOf } from './elements.ts'
-import { jobs } from './jobs.ts'
+import { isUnused, jobs } from './jobs.ts'
 import { askedStore, checkPart } from './part.ts'
 import type { Checker, Verdict } from './types.ts'
 import { plural } from './words.ts'
@@ -21,7 +21,7 @@ export const queue: Checker = {
   help: 'every job that was put in comes out until it is done, and not to two workers at once; enqueue and dequeue: once',
   check(history, ...more) {
     const own = [...history.keys()].filter((at) => askedStore(history[at]?.f ?? '') === 'queues')
-    return own.length === 0 ? checkOnce(history) : checkPart(eachKey(jobs), history, own, ...more)
+    return own.length === 0 ? checkOnce(history) : checkPart(eachKey(jobs, isUnused), history, own, ...more)
   },
 }
 

@@ -8,6 +8,7 @@ const LIMITS = { timeMs: 10_000, configurations: 100_000 }
 interface Told {
   readonly client: string
   readonly f: 'push' | 'take' | 'done' | 'queue'
+  readonly key?: string
   readonly value: string | null
   /** When it was asked, in milliseconds; it was answered one later. The queue's own time is the same here. */
   readonly at: number
@@ -88,4 +89,17 @@ test('what may have been done or taken proves no loss', () => {
 test('a job that is taken, or was put in just now, is not missing', () => {
   expect(verdict(push(1, 1), take(5, 'c1', '1.1', 105), none(50))).toMatchObject({ verdict: 'valid' })
   expect(verdict(push(5, 1), { ...none(5), at: 4 })).toMatchObject({ verdict: 'valid' })
+})
+
+test('a queue at which somebody only looked does not hide the verdict of the others', () => {
+  const look: Told = { client: 'c1', f: 'queue', key: 'another', value: null, at: 0, facts: { atMs: 0, jobs: 0 } }
+  expect(verdict(look)).toMatchObject({ verdict: 'unknown', why: 'another: no job was put in, so none could be lost' })
+  expect(verdict(look, push(2, 1))).toMatchObject({ verdict: 'valid', why: 'jobs: 1 job put in, 0 done, none lost', operations: 2 })
+  expect(verdict({ ...take(0, 'c1', '1.1', 1_000), key: 'another' }, push(2, 1))).toMatchObject({ verdict: 'invalid' })
+})
+
+test('jobs of an earlier run are judged by how they come out', () => {
+  const earlier: Told = { ...push(0, 1), type: 'info' }
+  expect(verdict(earlier, take(5, 'c1', '1.1', 1_005), done(7, '1.1'))).toMatchObject({ verdict: 'valid' })
+  expect(verdict(earlier, take(5, 'c1', '1.1', 1_005), take(7, 'c2', '1.2', 1_007))).toMatchObject({ verdict: 'invalid' })
 })

@@ -87,6 +87,7 @@ function done(queue: Queue, { value, atMs }: Change): StoreAnswer {
   const job = queue.job(id)
   const facts = { atMs, job: id }
   if (job === undefined) return { status: 'no-job', value: null, why: `job ${id} is done already, or never was there`, facts }
+  if (taken > job.taken) return { status: 'old-receipt', value: null, why: `job ${id} was never given out with receipt ${value}`, facts }
   // Late is right as long as nobody else has it.
   if (job.taken !== taken)
     return { status: 'old-receipt', value: null, why: `job ${id} was given out again: receipt ${receiptOf(job)}`, facts }

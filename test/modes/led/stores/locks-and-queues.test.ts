@@ -84,6 +84,7 @@ describe('a queue', () => {
     expect(ask(6, 'c1', 'done', 'jobs', '1.1')).toMatchObject({ status: 'no-job' })
     expect(ask(1_003, 'c3', 'take', 'jobs', '5s')).toMatchObject({ value: 'receipt 2.2: resize 8' })
     expect(ask(1_004, 'c2', 'done', 'jobs', '2.1')).toMatchObject({ status: 'old-receipt', why: 'job 2 was given out again: receipt 2.2' })
+    expect(ask(1_004, 'c2', 'done', 'jobs', '2.9')).toMatchObject({ why: 'job 2 was never given out with receipt 2.9' })
     expect(ask(1_005, 'c3', 'done', 'jobs', '2.2')).toMatchObject({ status: 'ok' })
   })
 
