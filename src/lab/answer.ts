@@ -2,6 +2,7 @@
 import { NothingSynced } from '../cluster/disk-faults.ts'
 import { NodeDidNotStart } from '../host/failure.ts'
 import { PlanError } from '../net/plan-error.ts'
+import { isDamage } from '../node/recovery.ts'
 import type { Answer } from './types.ts'
 
 export type Done = Omit<Answer, 'ms'>
@@ -30,6 +31,7 @@ export class Refusal extends Error {
 /** How an error reads that says something about the cluster; thrown on if the lab or the machine under it broke. */
 export function answerTo(error: unknown): Done {
   if (error instanceof Refusal || error instanceof PlanError || error instanceof NothingSynced) return refused(error.message)
-  if (error instanceof NodeDidNotStart) return fail('halted', error.message)
+  if (error instanceof NodeDidNotStart)
+    return fail('halted', `${error.message}${isDamage(error.why) ? `; to start it with an empty disk: wipe ${error.node}` : ''}`)
   throw error
 }

@@ -61,8 +61,9 @@ export async function nodesOf(scope: Scope, set: SetExpr): Promise<ResolvedSet> 
 export async function oneNode(scope: Scope, set: SetExpr, what: string): Promise<EndpointId> {
   const { ids } = await nodesOf(scope, set)
   const [id] = ids
-  if (id === undefined || ids.length > 1) throw new Refusal(`${what} takes one node, and ${set.text} is ${ids.join(' ')}`)
-  return id
+  if (id !== undefined && ids.length === 1) return id
+  const named = ids.join(' ')
+  throw new Refusal(`${what} takes one node, ${set.text === named ? `not ${ids.length}:` : `and ${set.text} is`} ${named}`)
 }
 
 export async function groupsOf(scope: Scope, groups: readonly SetExpr[], cover: boolean): Promise<readonly (readonly EndpointId[])[]> {

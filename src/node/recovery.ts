@@ -26,6 +26,11 @@ export class DamagedStream extends Error {
   }
 }
 
+/** Whether these last words of a process are those of a DamagedStream. */
+export function isDamage(lastWords: string): boolean {
+  return /^\w+ is damaged at byte /.test(lastWords)
+}
+
 /** Throws DamagedStream. An unreadable mark counts as none: then the last batch is ambiguous, and is taken for torn. */
 export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32): RecoveredStream {
   const { segments } = stored

@@ -212,7 +212,7 @@ describe('what cannot go on is refused, and leaves nothing behind', () => {
     const base = freshFolder()
     const resume = join(FIRST, 'dynamo')
     await expect(goOn(base, { resume, mode: 'raft' })).rejects.toThrow(/a cluster of dynamo, which cannot go on as raft/)
-    await expect(goOn(base, { resume, nodes: 3 })).rejects.toThrow(/goes on with nodes=5/)
+    await expect(goOn(base, { resume, nodes: 3 })).rejects.toThrow(/began with nodes=5, and goes on with the servers that it has now/)
     await expect(goOn(base, { resume, settings: { partitions: '32' } })).rejects.toThrow(/goes on with partitions=64/)
     expect(existsSync(join(base, '.splitbrain'))).toBe(false)
   })

@@ -127,6 +127,7 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
   {
     word: 'fencing-token',
+    also: ['fence'],
     means: 'a number that comes with a lock and only grows. The store refuses a write with an old number',
     example: 'a client that slept too long with the lock cannot overwrite the next holder',
     lesson: 'coordination/lock-and-fencing',

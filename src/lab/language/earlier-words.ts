@@ -2,6 +2,8 @@
 
 /** The newest change first: what a line became by one may be what an older one had changed. */
 const EARLIER: readonly (readonly [now: RegExp, before: string])[] = [
+  [/( takes one node, )not \d+: (.*)$/, '$1and $2 is $2'],
+  [/; to start it with an empty disk: wipe \w+/g, ''],
   [/\bpartitions unreachable only via/, 'partitions unreachable via'],
   [/it stays, unless the request still reaches it; ask again later, or:/, 'it stays, and leaves if it still hears; or:'],
   [/( as up again: )they answered/, '$1it answered'],

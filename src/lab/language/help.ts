@@ -48,7 +48,7 @@ export function helpFor(topic: string | null, context: LanguageContext): Help {
         ...termsOf(context.mode, word).map(explained),
       ],
     }
-  if (word === 'settings') return { ok: true, lines: settingsHelp(context) }
+  if (word === 'settings') return { ok: true, lines: settingsHelp(allSettings(context.mode, modesOf(context))) }
   if (word === 'sets' || word === 'nodesets' || word === 'node sets') return { ok: true, lines: setsHelp(context.mode) }
   const spec = commandsOf(context.mode).find(({ name }) => name === word)
   if (spec !== undefined)
@@ -64,7 +64,9 @@ export function helpFor(topic: string | null, context: LanguageContext): Help {
   if (word === 'words') return { ok: true, lines: columns(wordsOf(context.mode).map(({ word, means }) => [word, means])) }
   const elsewhere = belongsElsewhere(context, word, (mode) => hasCommand(mode, word))
   const lines = [...(elsewhere === undefined ? [] : [elsewhere]), ...wordHelp(word, context)]
-  return lines.length > 0 ? { ok: true, lines } : unknownTopic(word, context)
+  if (lines.length > 0) return { ok: true, lines }
+  const setting = allSettings(context.mode, modesOf(context)).filter(({ name }) => name === word)
+  return setting.length > 0 ? { ok: true, lines: settingsHelp(setting) } : unknownTopic(word, context)
 }
 
 /** The meaning in this mode, else that of a course, else those in other modes; no lines for a word that nobody knows. */
@@ -182,8 +184,8 @@ function setsHelp(mode: ModeWords): string[] {
   return columns(rows)
 }
 
-function settingsHelp(context: LanguageContext): string[] {
-  const rows = allSettings(context.mode, modesOf(context)).map((setting): [string, string] => {
+function settingsHelp(settings: ReturnType<typeof allSettings>): string[] {
+  const rows = settings.map((setting): [string, string] => {
     const choices = setting.choices === undefined || setting.choices.length > 8 ? '' : ` (${setting.choices.join(' ')})`
     return [`${setting.name}=${setting.fallback}`, `${setting.help}${choices}${setting.live ? ' · live' : ''}`]
   })

@@ -26,8 +26,11 @@ export function settingsToGoOn(from: RecordedRun, mode: Mode, given: readonly Se
     const had = word === 'nodes' ? String(nodes) : settings[word]
     const fixed = word === 'nodes' || spec?.stored === true
     if (fixed && wanted.ok && had !== undefined && wanted.value !== had) {
-      const more = word === 'nodes' ? '; join and leave change who belongs to it' : ''
-      throw new UsageError(`${name} goes on with ${word}=${had}, as its data were written, not ${value}: leave ${word} out${more}`)
+      throw new UsageError(
+        word === 'nodes'
+          ? `${name} began with nodes=${had}, and goes on with the servers that it has now: leave nodes out; join and leave change who belongs to it`
+          : `${name} goes on with ${word}=${had}, as its data were written, not ${value}: leave ${word} out`,
+      )
     }
   }
   return [{ name: 'nodes', value: String(nodes) }, { name: 'seed', value: String(seed) }, ...chosen, ...recorded, ...given]

@@ -63,6 +63,9 @@ describe('bad input', () => {
     ['clock n1', 'column 9: a jump of the clock is missing: clock S +60s, or clock S drift=1%, or clock S ok'],
     ['clock n1 60s', 'column 10: unknown node or set "60s"'],
     ['clock n1 +60', 'column 10: "+60" is no jump of a clock; write +60s or -250ms'],
+    ['disk n2 slow', 'column 9: disk has no fault "slow"; type: disk n2 slow=200ms'],
+    ['disk n2 torn', 'column 9: disk has no fault "torn"; type: powercut n2 torn'],
+    ['disk n2 n3 wipe', 'column 12: disk has no fault "wipe"; type: wipe n2 n3'],
     ['disk n2 ful', 'column 9: unknown node or set "ful". Did you mean full?'],
     [
       'disk n2',

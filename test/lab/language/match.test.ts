@@ -9,6 +9,12 @@ describe('an expected answer', () => {
     [['Oslo OR Bergen'], ['Bergen'], true],
     [['Oslo OR Bergen'], ['Oslo OR Bergen'], false],
     // As earlier versions said it, and `run --update` wrote it down.
+    [['refused: promote takes one node, and n1 n2 is n1 n2'], ['refused: promote takes one node, not 2: n1 n2'], true],
+    [
+      ['fail halted: * below the synced length 547'],
+      ['fail halted: x, below the synced length 547; to start it with an empty disk: wipe n4'],
+      true,
+    ],
     [['unknown timeout: no answer in 2s; it may still happen'], ['unknown timeout: no answer in 2s; the write may still happen'], true],
     [['predicted unhealthy: * partitions unreachable via n5'], ['predicted unhealthy: 64 of 64 partitions unreachable only via n5'], true],
     [['* marked n3 n4 as up again: it answered'], ['n1 marked n3 n4 as up again: they answered'], true],

@@ -167,6 +167,10 @@ describe('help', () => {
     expect(helpFor('clock and disk', five)).toMatchObject({ lines: expect.arrayContaining([expect.stringContaining('drift')]) })
   })
 
+  it('knows each setting by its name', () => {
+    expect(helpFor('batch-size', five)).toMatchObject({ lines: expect.arrayContaining([expect.stringContaining('batch-size=6kb')]) })
+  })
+
   it('an unknown topic names the nearest', () => {
     expect(helpFor('netwrk', five)).toEqual({ ok: false, message: 'no help on "netwrk"; help lists all topics', nearest: 'network' })
     expect(helpFor('crash', five)).toMatchObject({ ok: false, nearest: 'kill' })

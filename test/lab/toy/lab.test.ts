@@ -139,7 +139,7 @@ describe('members', () => {
 
   it.each([
     ['join n3', 'refused: n3 is there already; the nodes are n1 n2 n3 n4'],
-    ['leave n1 n2', 'refused: leave takes one node, and n1 n2 is n1 n2'],
+    ['leave n1 n2', 'refused: leave takes one node, not 2: n1 n2'],
   ])('%s: %s', async (line, answer) => {
     const pids = lab.run.cluster.pids().size
     expect(await say(lab, line)).toBe(answer)

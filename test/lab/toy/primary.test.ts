@@ -41,7 +41,7 @@ describe('promote', () => {
   })
 
   it('takes one node', async () => {
-    expect(await say(lab, 'promote n1 n2')).toBe('refused: promote takes one node, and n1 n2 is n1 n2')
+    expect(await say(lab, 'promote n1 n2')).toBe('refused: promote takes one node, not 2: n1 n2')
   })
 })
 

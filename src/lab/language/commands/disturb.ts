@@ -127,9 +127,19 @@ function jumps(cursor: Cursor): string[] {
 }
 
 const DISK_FAULTS = ['full', 'fail', 'flip', 'ok'] as const
+/** Faults of a disk that are typed in another way. */
+const SAID_OTHERWISE = new Map<string, (nodes: string) => string>([
+  ['slow', (nodes) => `disk ${nodes} slow=200ms`],
+  ['torn', (nodes) => `powercut ${nodes} torn`],
+  ['wipe', (nodes) => `wipe ${nodes}`],
+])
 
 function disk(cursor: Cursor): CommandBody {
-  const nodes = cursor.nodes(DISK_FAULTS)
+  const nodes = cursor.nodes([...DISK_FAULTS, ...SAID_OTHERWISE.keys()])
+  for (const [word, instead] of SAID_OTHERWISE) {
+    const { column } = cursor
+    if (cursor.takeWord(word)) reject(`disk has no fault "${word}"; type: ${instead(nodes.text)}`, column)
+  }
   const slow = cursor.number('slow')
   if (slow !== undefined) return { name: 'disk', nodes, change: { kind: 'slow', ms: slow } }
   return { name: 'disk', nodes, change: { kind: cursor.oneOf(DISK_FAULTS) } }
