@@ -59,7 +59,7 @@ function judge(operations: readonly Operation[], all: readonly Job[]): Judged {
   if (put === 0)
     return {
       verdict: 'valid',
-      why: `${plural(cameOut, 'job')} came out, never to two workers at once; none was put in for certain`,
+      why: `${plural(cameOut, 'job')} came out, never to two workers at once; no push was confirmed in this run`,
       witness: [],
     }
   const done = all.filter((job) => job.done.some(({ outcome }) => outcome === 'ok')).length

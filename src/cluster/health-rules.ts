@@ -60,13 +60,13 @@ export function observe({ nowMs, members, helpers, answeredMs, unproven = [], co
   // Between two leaders answers are still fresh, but nobody can say that a member came back meanwhile: what was, stays.
   if (concern.kind === 'unclear' && previous !== 'healthy') return { state: 'degraded', why: concern.why }
   // A new leader does not miss the old one yet, and the last answer through that one may still be fresh. It must answer again first.
-  if (previous === 'degraded' && unproven.length > 0) return { state: 'degraded', why: whySilent(unproven, concern) }
+  if (previous === 'degraded' && unproven.length > 0) return { state: 'degraded', why: whySilent(unproven, concern, 'no answer yet') }
   return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer` }
 }
 
 /** Nodes may be silent through no fault of theirs: while nobody leads, or because of others. */
-function whySilent(silent: readonly EndpointId[], concern: Concern): string {
-  const own = `no answer through ${some(silent)}`
+function whySilent(silent: readonly EndpointId[], concern: Concern, what = 'no answer'): string {
+  const own = `${what} through ${some(silent)}`
   if (concern.kind === 'none') return concern.settling ?? own
   if (concern.kind === 'unclear') return concern.why
   const { nodes, why } = concern

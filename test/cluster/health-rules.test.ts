@@ -75,6 +75,7 @@ describe('observed', () => {
     const concern = { kind: 'none', settling: 'n1 has just become leader' } as const
     const view = { nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'degraded' } as const
     expect(observe({ ...view, unproven: ['n3'] })).toEqual({ state: 'degraded', why: 'n1 has just become leader' })
+    expect(observe({ ...view, unproven: ['n3'], concern: { kind: 'none' } }).why).toBe('no answer yet through n3')
     expect(observe({ ...view, unproven: [] }).state).toBe('healthy')
     // Each command asks everybody anew. That alone is no news.
     expect(observe({ ...view, unproven: ['n3'], previous: 'healthy' }).state).toBe('healthy')

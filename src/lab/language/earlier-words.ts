@@ -2,6 +2,7 @@
 
 /** The newest change first: what a line became by one may be what an older one had changed. */
 const EARLIER: readonly (readonly [now: RegExp, before: string])[] = [
+  [/\bno answer yet through/, 'no answer through'],
   [/( takes one node, )not \d+: (.*)$/, '$1and $2 is $2'],
   [/; to start it with an empty disk: wipe \w+/g, ''],
   [/\bpartitions unreachable only via/, 'partitions unreachable via'],
