@@ -25,11 +25,6 @@ const NODES = RAFT_PUT.nodes
 const VALUE_BYTES = 64
 /** Of each client: so few that a read finds what a put has left. */
 const KEYS = 10
-/**
- * How long each side works for the fewest clients before anything counts. With many clients, code that runs once for each batch does not run often
- * enough to be compiled. With few it gets faster so slowly that no slice shows it.
- */
-const WARM_SLICES = 16
 
 /** Hears each row as soon as it is measured. About three minutes with the defaults, and a third less without etcd. */
 export async function measureRaft(
@@ -68,10 +63,7 @@ export async function measureRaft(
     }
     for (const f of ['put', 'get'] as const) {
       const sides = f === 'put' ? [ours, bare, ...others] : [ours, ...others]
-      for (const { run } of sides) {
-        await warmed(async () => perSecond(await run(most, ms, f)))
-        await run(Math.min(...clients), WARM_SLICES * ms, f)
-      }
+      for (const { run } of sides) await warmed(async () => perSecond(await run(most, ms, f)))
       for (const count of clients) hear(await measureRow(sides, f, count, { rounds, slices, ms }))
     }
   } finally {
