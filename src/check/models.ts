@@ -9,7 +9,7 @@ import { checkLinearizable } from './linearizable.ts'
 import { locks } from './locks.ts'
 import { nothingLost } from './nothing-lost.ts'
 import { checkerOf } from './own-store.ts'
-import { ofKeys } from './part.ts'
+import { askedStore, ofKeys } from './part.ts'
 import { queue } from './queue.ts'
 import { sessions } from './sessions.ts'
 import { set } from './set.ts'
@@ -49,13 +49,23 @@ export const models: ReadonlyMap<string, Checker> = new Map(
         checkLinearizable(history.map(lockAsCas), limits, { initial: FREE, answers: false, refusedCas: 'none' }),
     },
     ...[nothingLost, versions, sessions, staleness, ...[set, setFull, counter].map((one) => eachKey(one))].map(ofKeys),
-    ...[queue, bank].map((one) => eachKey(one)),
+    queuesOfFile(),
+    eachKey(bank),
     availability,
     available,
     locks,
     ...ownStores.map(checkerOf),
   ].map((checker) => [checker.name, checker]),
 )
+
+/** The lab's own queues are judged as in the lab, where the checker parts them by their keys itself. */
+function queuesOfFile(): Checker {
+  const ofOthers = eachKey(queue)
+  return {
+    ...queue,
+    check: (history, ...more) => (history.some(({ f }) => askedStore(f) === 'queues') ? queue : ofOthers).check(history, ...more),
+  }
+}
 
 function model(name: string, help: string, semantics: KvSemantics): Checker {
   return { name, help, check: (history, limits) => checkLinearizable(history, limits, semantics) }

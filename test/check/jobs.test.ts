@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { models } from '../../src/check/models.ts'
 import { queue } from '../../src/check/queue.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
 import type { Facts } from '../../src/machine/contract.ts'
@@ -35,10 +36,10 @@ function verdict(...told: readonly Told[]) {
       { ...base, ...more, type, time: (at + 1) * 1e6 },
     ]
   })
-  return queue.check(
-    events.sort((a, b) => a.time - b.time),
-    LIMITS,
-  )
+  events.sort((a, b) => a.time - b.time)
+  const inLab = queue.check(events, LIMITS)
+  expect(models.get('queue')?.check(events, LIMITS), 'the verdict on the file of the run').toEqual(inLab)
+  return inLab
 }
 
 test('a job may come again in its time, and is gone when it is done', () => {
