@@ -164,6 +164,7 @@ interface SimFlags {
   readonly trace?: true
   readonly minimise?: true
   readonly mutants?: true
+  readonly coverage?: true
   readonly transcript?: string
   readonly shard?: Shard
   readonly json?: string
@@ -191,6 +192,7 @@ function addProving(program: Command, { context, done }: ProgramParts): void {
     .option('--jobs <count>', 'worker threads; all cores by default', jobCount)
     .option('--shard <part/of>', 'only this part of the seeds, such as 2/5, for one of several machines', shard)
     .option('--json <file>', 'what the seeds came to, for splitbrain join')
+    .option('--coverage', "count the mode's rare situations, and exit 1 if one never occurred")
     .option('--trace', 'every row of a single seed')
     .option('--minimise', 'leave out of a failing seed what it does not need, and print the rest')
     .option('--transcript <file>', 'play a text file of commands, and say where it tells something else than what happens')
@@ -202,11 +204,13 @@ function addProving(program: Command, { context, done }: ProgramParts): void {
       return
     }
     const seeds = flags.seeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
-    const { trace = false, minimise = false, mutants = false } = flags
+    const { trace = false, minimise = false, mutants = false, coverage = false } = flags
     if (flags.json !== undefined && (trace || minimise || mutants))
       sim.error('error: --json tells of a range of seeds, and of nothing else')
+    if (coverage && (trace || minimise || mutants))
+      sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --mutants')
     const part = flags.shard === undefined ? {} : { shard: flags.shard }
-    const request = { mode, seeds, bug, jobs: jobs ?? null, trace, minimise, mutants, ...part }
+    const request = { mode, seeds, bug, jobs: jobs ?? null, trace, minimise, mutants, coverage, ...part }
     const { json } = flags
     if (json !== undefined) checkOutputs([json])
     const keep = json === undefined ? undefined : (report: SimReport) => writeOutput(json, `${JSON.stringify(report, null, 2)}\n`)

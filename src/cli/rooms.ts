@@ -50,6 +50,7 @@ export interface SimRequest {
   readonly minimise: boolean
   /** Run every known-bad variant. */
   readonly mutants: boolean
+  readonly coverage: boolean
   /** Only this part of the seeds, or of the variants. */
   readonly shard?: Shard
 }

@@ -4,6 +4,7 @@
  */
 import type { EndpointId, Machine } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
+import type { Situation } from '../machine/situations.ts'
 import type { ClusterPort, Departure, FaultView, NodeView, PredictedHealth, Settings } from './cluster-seen.ts'
 import type { Face, InvariantWatch, PartsPicture, RingPicture, TasksPicture } from './face.ts'
 import type {
@@ -178,6 +179,8 @@ export interface Mode {
   /** The protocol's own words, in the order in which one would learn them. */
   readonly glossary?: readonly Term[]
   readonly bugs: readonly BugSpec[]
+  /** The rare situations that its code handles. `sim --coverage` fails if one of them never occurs. */
+  readonly situations?: readonly Situation[]
   /** Half of what V8 may keep in a node for objects that die young, in MB; 1 unless said. */
   readonly youngMb?: number
   /** Operations its clients understand. */

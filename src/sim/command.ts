@@ -2,6 +2,7 @@
 import { type Shard, shardOfRange, shardText } from '../machine/shard.ts'
 import type { Mode } from '../modes/mode.ts'
 import { toType } from '../to-type.ts'
+import { countSituations, coverageTable, isCovered } from './coverage.ts'
 import { runSeeds, type Summary } from './runner.ts'
 import { showMinimised } from './show-minimised.ts'
 import { showMutants } from './show-mutants.ts'
@@ -20,6 +21,8 @@ export interface SimCommandArgs {
   readonly minimise?: boolean
   /** Run every known-bad variant of the mode until something catches it. */
   readonly mutants?: boolean
+  /** Count the mode's rare situations, and fail if one never occurred. */
+  readonly coverage?: boolean
   /** Only this part of the seeds, or of the variants. */
   readonly shard?: Shard
   /** Hears what a range of seeds came to. */
@@ -57,8 +60,10 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     bug: args.bug ?? 'none',
     ...(args.shard !== undefined && { shard: shardText(args.shard), allSeeds: whole.join('..') }),
   }
+  const counted = (seeds: Readonly<Record<string, number>>): Pick<SimReport, 'coverage'> =>
+    args.coverage ? { coverage: countSituations(args.mode.situations ?? [], seeds) } : {}
   if (range === null) {
-    args.onReport?.(emptyReport(about))
+    args.onReport?.(emptyReport({ ...about, ...counted({}) }))
     // Fewer seeds than machines are no mistake.
     print('sim: no seed is left for this part')
     return PASSED
@@ -80,9 +85,15 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     ...(args.workerFile !== undefined && { workerFile: args.workerFile }),
     onProgress: progress(print, to - from + 1),
   })
-  args.onReport?.(reportOf({ ...about, seeds: `${from}..${to}` }, summary))
+  const simReport = reportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
+  args.onReport?.(simReport)
   for (const result of summary.invalid) explain(args, result, print)
+  const { coverage } = simReport
+  if (coverage !== undefined) for (const line of coverageTable(args.mode.name, coverage, summary.done)) print(line)
   for (const line of report(summary)) print(line)
+  if (coverage === undefined || isCovered(coverage)) return exitCode(summary)
+  if (args.shard === undefined) return FOUND
+  print('sim: these are only some of the seeds; splitbrain join adds up the parts, and judges their coverage')
   return exitCode(summary)
 }
 

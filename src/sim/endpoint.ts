@@ -28,6 +28,8 @@ export interface Surroundings {
   /** How long a sync of this many bytes takes on this endpoint's disk now. */
   syncUs(id: EndpointId, bytes: number): number
   timerLateUs(): number
+  /** Called before and after each turn of the endpoint's machine. */
+  turning?(endpoint: Endpoint): void
   turned(endpoint: Endpoint): void
   wrote(id: EndpointId, stream: Stream, bytes: Uint8Array): void
   synced(id: EndpointId, stream: Stream, upTo: number): void
@@ -162,6 +164,7 @@ export class Endpoint {
     this.#turnAtUs = Number.POSITIVE_INFINITY
     for (const { from, bytes } of this.#emptyInbox()) receiveLater(core, from, bytes)
     const now = this.#world.now()
+    this.#world.turning?.(this)
     const turn = core.turn(this.clock.localUs(now), this.clock.wallMs(now))
     this.#world.turned(this)
     for (const write of turn.writes) {

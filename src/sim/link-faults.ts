@@ -45,8 +45,13 @@ export class LinkFaults {
     const ids = this.#nodes.map((node) => node.id)
     const leader = this.#house.arena.leader()
     const victim = leader !== null && this.#house.random.chance(0.6) ? leader.id : this.#house.random.pick(ids)
+    this.cutOff(victim, ids)
+  }
+
+  /** Cuts the links between `victim` and `peers`, in one direction or in both. */
+  cutOff(victim: EndpointId, peers: readonly EndpointId[]): void {
     const way = this.#house.random.pick(['both', 'in', 'out'] as const)
-    const others = ids.filter((id) => id !== victim)
+    const others = peers.filter((id) => id !== victim)
     const out = way === 'in' ? [] : others.map((id) => [victim, id] as const)
     const into = way === 'out' ? [] : others.map((id) => [id, victim] as const)
     this.#cutLinks('isolate', [...out, ...into])

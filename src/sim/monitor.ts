@@ -39,6 +39,8 @@ export interface Monitor {
   /** Before anything happens: how to ask a node, at any time. */
   attach?(look: (node: EndpointId, query: InspectQuery) => unknown): void
   stepped(step: NodeStep): void
+  /** A step of a helper process, such as a controller. Its `status` is null: `attach` gives a way to ask for it. */
+  helperStepped?(step: NodeStep): void
   /** This message goes to the network now, past every gate. */
   leaving(from: EndpointId, to: EndpointId, message: unknown): void
   /** Records up to and including this position are on the disk for good. */

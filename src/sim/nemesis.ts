@@ -4,7 +4,9 @@
  */
 import type { EndpointId } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
+import type { Situation } from '../machine/situations.ts'
 import { MS } from '../machine/time.ts'
+import { Aim } from './aim.ts'
 import type { Arena } from './arena.ts'
 import type { Endpoint } from './endpoint.ts'
 import { LinkFaults } from './link-faults.ts'
@@ -20,14 +22,27 @@ import {
   type Scenario,
 } from './scenario.ts'
 import { changeSides, lateAnswers, type SceneOptions } from './scenes.ts'
+import type { ScriptedFault, SendRequest } from './scripted-fault.ts'
 
 const ALL_FAULTS: readonly FaultName[] = [...FAULTS, ...MEMBER_FAULTS, ...HELPER_FAULTS, ...ORDER_FAULTS, ...SCENES, ...HELPER_LOSSES]
+
+/** What the mode adds to the shared fault mix. */
+export interface ModeFaults {
+  readonly situations: readonly Situation[]
+  readonly scripts: readonly ScriptedFault[]
+  readonly ask: SendRequest
+}
+
+const NO_MODE_FAULTS: ModeFaults = { situations: [], scripts: [], ask: () => false }
 
 export class Nemesis {
   readonly #arena: Arena
   readonly #scenario: Scenario
   readonly #random: Random
-  readonly #bag: readonly FaultName[]
+  /** Each fault of the mix, as many times as its weight. */
+  readonly #bag: readonly (() => void)[]
+  readonly #modeFaults: ModeFaults
+  readonly #aim: Aim
   readonly #links: LinkFaults
   readonly #strikes: Readonly<Record<FaultName, () => void>> = {
     kill: () => this.#takeDown('kill', this.#victims(), false),
@@ -66,9 +81,11 @@ export class Nemesis {
   readonly #ended = new Set<EndpointId>()
   #over = false
   #playing = false
-  readonly counts: Record<FaultName, number> = Object.fromEntries(ALL_FAULTS.map((name) => [name, 0])) as Record<FaultName, number>
+  readonly counts = Object.fromEntries([...ALL_FAULTS, 'scripted'].map((name) => [name, 0])) as Record<FaultName | 'scripted', number>
 
-  constructor(arena: Arena, scenario: Scenario, random: Random) {
+  constructor(arena: Arena, scenario: Scenario, random: Random, modeFaults: ModeFaults = NO_MODE_FAULTS) {
+    this.#modeFaults = modeFaults
+    this.#aim = new Aim(scenario, modeFaults.situations)
     this.#arena = arena
     this.#scenario = scenario
     this.#random = random
@@ -80,7 +97,24 @@ export class Nemesis {
       count: (fault, text) => this.#count(fault, text),
       later: (undo) => this.#later(undo),
     })
-    this.#bag = ALL_FAULTS.flatMap((name) => Array.from({ length: scenario.faults[name] ?? 0 }, () => name))
+    this.#bag = [
+      ...ALL_FAULTS.flatMap((name) => Array.from({ length: scenario.faults[name] ?? 0 }, () => this.#strikes[name])),
+      ...modeFaults.scripts.flatMap((script) => Array.from({ length: script.weight ?? 0 }, () => () => this.#playScript(script, null))),
+    ]
+  }
+
+  /** Called in the middle of a step of `process`, so any fault is scheduled for after that step. */
+  onReached(situation: Situation, process: Endpoint | null): void {
+    if (this.#over) return
+    const now = this.#arena.now()
+    for (const script of this.#modeFaults.scripts) {
+      if (script.on !== situation || this.#playing || !this.#random.chance(script.chance ?? 0.5)) continue
+      this.#beginAt(now, () => this.#playScript(script, process?.id ?? null))
+    }
+    // A random fault in the middle of a script would keep the script from reaching its state.
+    if (process === null || this.#playing) return
+    const delayUs = this.#aim.delayUs(situation, now)
+    if (delayUs !== null) this.#beginAt(now + delayUs, () => this.#strikeAt(process, situation))
   }
 
   start(): void {
@@ -102,12 +136,45 @@ export class Nemesis {
 
   #next(): void {
     const wait = Math.ceil(-Math.log(1 - this.#random.next()) * this.#scenario.faultEveryUs)
-    this.#arena.at(this.#arena.now() + Math.max(MS, wait), () => {
-      if (this.#over) return
-      this.#arena.begins()
-      this.#strikes[this.#random.pick(this.#bag)]()
+    this.#beginAt(this.#arena.now() + Math.max(MS, wait), () => {
+      this.#random.pick(this.#bag)()
       this.#next()
     })
+  }
+
+  #beginAt(atUs: number, strike: () => void): void {
+    this.#arena.at(atUs, () => {
+      if (this.#over) return
+      this.#arena.begins()
+      strike()
+    })
+  }
+
+  /** Uses only kinds of fault that the seed's mix has: a trial leaves out those that its settings do not tolerate. */
+  #strikeAt(process: Endpoint, situation: Situation): void {
+    const { faults, clients } = this.#scenario
+    const has = (...names: FaultName[]): boolean => names.some((name) => (faults[name] ?? 0) > 0)
+    const isNode = this.#nodes.includes(process)
+    const isHelper = this.#arena.helpers.includes(process)
+    if (this.#playing || process.state !== 'up' || !(isNode || isHelper || clients.includes(process.id))) return
+    const mayGo = isNode && this.#victims().length > 0
+    const servers = [...this.#nodes, ...this.#arena.helpers].map(({ id }) => id)
+    const strikes = [
+      mayGo && has('kill', 'kill-leader') && (() => this.#takeDown('kill', [process], false)),
+      mayGo && has('power-cut') && (() => this.#takeDown('power-cut', [process], true)),
+      mayGo && has('sleep') && (() => this.#pause('sleep', process)),
+      isHelper && has('helper-down') && (() => this.#takeDown('helper-down', [process], this.#random.chance(0.5))),
+      isHelper && has('helper-sleep') && (() => this.#pause('helper-sleep', process)),
+      has('isolate', 'partition', 'one-way') && (() => this.#links.cutOff(process.id, this.#random.pick([servers, servers, clients]))),
+    ].filter((strike) => strike !== false)
+    if (strikes.length === 0) return
+    this.#arena.say(`aimed at ${situation.name} in ${process.id}`)
+    this.#random.pick(strikes)()
+  }
+
+  #playScript(script: ScriptedFault, trigger: EndpointId | null): void {
+    const ask: SendRequest = (...request) => !this.#over && this.#modeFaults.ask(...request)
+    this.#play('scripted', (options) => script.play({ ...options, trigger, ask }))
   }
 
   /** Every awake node loses power at once. */
@@ -124,7 +191,7 @@ export class Nemesis {
     })
   }
 
-  #count(fault: FaultName, text: string): void {
+  #count(fault: FaultName | 'scripted', text: string): void {
     this.counts[fault]++
     this.#arena.say(text)
   }
@@ -166,7 +233,7 @@ export class Nemesis {
   }
 
   /** One scene at a time: two would undo each other's cuts half way. */
-  #play(fault: FaultName, scene: (options: SceneOptions) => string | null): void {
+  #play(fault: FaultName | 'scripted', scene: (options: SceneOptions) => string | null): void {
     if (this.#playing) return
     let steps = 0
     const after = (us: number, step: () => void): void => {
@@ -179,7 +246,7 @@ export class Nemesis {
     const mayWipe = (node: Endpoint): boolean => !this.#arena.forgot(node) && this.#mayWipe(node) && this.#random.chance(0.7)
     const text = scene({ arena: this.#arena, random: this.#random, after, mayWipe })
     if (text === null) return
-    this.#playing = true
+    this.#playing = steps > 0
     this.#count(fault, `${fault}: ${text}`)
   }
 
@@ -238,14 +305,16 @@ export class Nemesis {
 
   #putToSleep(): void {
     const leader = this.#random.chance(0.5) ? this.#leaderVictim() : []
-    for (const node of leader.length > 0 ? leader : this.#victims()) {
-      this.#count('sleep', `sleep ${node.id}`)
-      this.#arena.sleep(node)
-      const { incarnation } = node
-      this.#later(() => {
-        if (node.state === 'asleep' && node.incarnation === incarnation) this.#arena.wake(node)
-      })
-    }
+    for (const node of leader.length > 0 ? leader : this.#victims()) this.#pause('sleep', node)
+  }
+
+  #pause(fault: FaultName, process: Endpoint): void {
+    this.#count(fault, `sleep ${process.id}`)
+    this.#arena.sleep(process)
+    const { incarnation } = process
+    this.#later(() => {
+      if (process.state === 'asleep' && process.incarnation === incarnation) this.#arena.wake(process)
+    })
   }
 
   #slowDisk(): void {
@@ -291,14 +360,7 @@ export class Nemesis {
 
   #helperSleeps(): void {
     const up = this.#arena.helpers.filter(({ state }) => state === 'up')
-    if (up.length === 0) return
-    const helper = this.#random.pick(up)
-    this.#count('helper-sleep', `sleep ${helper.id}`)
-    this.#arena.sleep(helper)
-    const { incarnation } = helper
-    this.#later(() => {
-      if (helper.state === 'asleep' && helper.incarnation === incarnation) this.#arena.wake(helper)
-    })
+    if (up.length > 0) this.#pause('helper-sleep', this.#random.pick(up))
   }
 
   #bendClock(): void {

@@ -2,6 +2,7 @@
 import type { HistoryEvent } from '../history/types.ts'
 import type { EndpointId, Operation, OperationResult } from '../machine/contract.ts'
 import { type Random, seeded } from '../machine/random.ts'
+import { observeSituations, type Situation } from '../machine/situations.ts'
 import { MS, SECOND } from '../machine/time.ts'
 import type { FaultView, Mode } from '../modes/mode.ts'
 import { Again } from './again.ts'
@@ -10,6 +11,7 @@ import { Nemesis } from './nemesis.ts'
 import { Recorder } from './recorder.ts'
 import { type DoneAsk, type Recording, RecordingArena } from './recording.ts'
 import type { MemberChange } from './scenario.ts'
+import { ADMIN } from './scripted-fault.ts'
 import type { SimStats } from './simulate.ts'
 import type { Trace } from './trace.ts'
 import { type Ask, FRESH_CLIENT, type Stage, type Trial } from './trial.ts'
@@ -18,13 +20,12 @@ import { World } from './world.ts'
 const POLL_US = 20 * MS
 /** Clients go on this long after the last fault. */
 const AFTERWARDS_US = 300 * MS
-const ADMIN: EndpointId = 'c80'
 const FRESH_TIMEOUT_US = 10 * SECOND
 
 interface ClientAtWork {
   readonly id: EndpointId
   /** The operation under way. */
-  pending: { readonly ask: Ask; readonly operation: Operation } | null
+  pending: { readonly ask: Ask; readonly operation: Operation; readonly done?: (result: OperationResult) => void } | null
 }
 
 export interface RunOptions {
@@ -53,7 +54,7 @@ export class Run implements Stage {
   readonly #outcomes = { ok: 0, fail: 0, info: 0 }
   #asking = true
   #peaceUs: number
-  #changed: (certain: boolean) => void = () => undefined
+  readonly #situations = new Set<string>()
   #operations = 0
   #last: OperationResult | null = null
   /** Operations that succeeded before peace. */
@@ -74,7 +75,16 @@ export class Run implements Stage {
       onChange: (what, node, done) => this.#change(what, node, done),
     })
     this.#arena = new RecordingArena(this.#world)
-    this.#nemesis = new Nemesis(this.#arena, scenario, seeded(`${scenario.seed}/nemesis`))
+    this.#nemesis = new Nemesis(this.#arena, scenario, seeded(`${scenario.seed}/nemesis`), {
+      situations: mode.situations ?? [],
+      scripts: trial.aimedFaults ?? [],
+      ask: (id, ask, timeoutUs, done) => {
+        const client = this.#clients.get(id) ?? this.#addClient(id)
+        if (client.pending !== null) return false
+        this.#ask(client, ask, timeoutUs, done)
+        return true
+      },
+    })
   }
 
   get nowUs(): number {
@@ -95,14 +105,20 @@ export class Run implements Stage {
     const { ok, fail, info } = this.#outcomes
     const faults = Object.values(this.#nemesis.counts).reduce((sum, count) => sum + count, 0)
     const counts = { ...this.#world.stats, opsOk: ok, opsFail: fail, opsInfo: info, faults }
-    return { virtualMs: Math.round(this.nowUs / MS), ...counts, marks: this.#trial.monitor.marks }
+    return { virtualMs: Math.round(this.nowUs / MS), ...counts, marks: this.#trial.monitor.marks, situations: [...this.#situations] }
   }
 
   /** Throws Violation (or whatever a machine throws) when something is wrong. */
   go(): void {
-    this.#chaos()
-    this.#peace()
-    this.#trial.finish(this)
+    const onReached = (situation: Situation): void => {
+      this.#situations.add(situation.name)
+      if (this.#recorded === null) this.#nemesis.onReached(situation, this.#world.running)
+    }
+    observeSituations(onReached, () => {
+      this.#chaos()
+      this.#peace()
+      this.#trial.finish(this)
+    })
   }
 
   truths(): readonly NodeTruth[] {
@@ -200,24 +216,23 @@ export class Run implements Stage {
   #change(f: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean {
     const admin = this.#clients.get(ADMIN) ?? this.#addClient(ADMIN)
     if (admin.pending !== null) return false
-    this.#changed = done
+    const ended = ({ outcome }: OperationResult): void => done(outcome === 'ok')
     const { nodes, timeoutUs } = this.#trial.scenario
     if (this.#mode.logsMembers === true) {
       const options = f === 'join' && this.#members.chance(0.3) ? { options: { as: 'learner' } } : {}
-      this.#ask(admin, { f, key: node, value: null, ...options }, timeoutUs)
+      this.#ask(admin, { f, key: node, value: null, ...options }, timeoutUs, ended)
       return true
     }
     const others = f === 'leave' && this.#members.chance(0.5) ? nodes.filter((id) => id !== node) : []
     const via = others.length === 0 ? {} : { via: this.#members.pick(others) }
-    this.#ask(admin, { f, key: node, value: null, ...via }, timeoutUs)
+    this.#ask(admin, { f, key: node, value: null, ...via }, timeoutUs, ended)
     return true
   }
 
   #order(): string | null {
     const admin = this.#clients.get(ADMIN) ?? this.#addClient(ADMIN)
-    const ask = admin.pending === null ? this.#trial.order?.(this.#members) : undefined
-    if (ask === undefined) return null
-    this.#changed = () => undefined
+    const ask = admin.pending === null ? this.#trial.order?.(this.#members, this.#world) : null
+    if (ask === undefined || ask === null) return null
     this.#ask(admin, ask, this.#trial.scenario.timeoutUs)
     return `${ask.f} ${ask.key}${typeof ask.value === 'string' ? ` ${ask.value}` : ''}`
   }
@@ -232,7 +247,8 @@ export class Run implements Stage {
   #askSoon(client: ClientAtWork): void {
     const { thinkUs, timeoutUs } = this.#trial.scenario
     this.#world.at(this.nowUs + this.#random.between(1, thinkUs * 2), () => {
-      if (this.#asking) this.#ask(client, this.#trial.script.next(client.id, this.#random), timeoutUs)
+      // A scripted fault may have given the client a request meanwhile; its end schedules the next one.
+      if (this.#asking && client.pending === null) this.#ask(client, this.#trial.script.next(client.id, this.#random), timeoutUs)
     })
   }
 
@@ -247,10 +263,10 @@ export class Run implements Stage {
     return true
   }
 
-  #ask(client: ClientAtWork, ask: Ask, timeoutUs: number): void {
+  #ask(client: ClientAtWork, ask: Ask, timeoutUs: number, done?: (result: OperationResult) => void): void {
     if (this.#asking) this.#asks.push({ atUs: this.nowUs, client: client.id, ask, timeoutUs })
     const operation = { id: ++this.#operations, ...ask, timeoutUs }
-    client.pending = { ask, operation }
+    client.pending = { ask, operation, ...(done !== undefined && { done }) }
     this.#trial.script.asked(client.id, ask, this.nowUs)
     if (client.id !== ADMIN) this.#recorder.invoked(client.id, ask, this.nowUs)
     this.#world.invoke(client.id, operation)
@@ -267,7 +283,7 @@ export class Run implements Stage {
     this.#outcomes[result.outcome]++
     if (id !== ADMIN) this.#recorder.ended(id, pending.ask, result, this.nowUs)
     this.#trial.script.ended(id, result)
-    if (id === ADMIN) this.#changed(result.outcome === 'ok')
+    pending.done?.(result)
     if (this.#again !== null) this.#again.next(id)
     else if (this.#trial.scenario.clients.includes(id)) this.#askSoon(client)
   }

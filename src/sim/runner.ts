@@ -33,6 +33,8 @@ export interface SimTotals {
   faults: number
   /** What the mode counts, by name. */
   readonly marks: Record<string, number>
+  /** The number of seeds in which each situation occurred, by name. */
+  readonly situations: Record<string, number>
 }
 
 export interface Summary {
@@ -120,10 +122,12 @@ function summarize(results: readonly SimResult[], seconds: number): Summary {
     opsInfo: 0,
     faults: 0,
     marks: {},
+    situations: {},
   }
   for (const { stats } of ordered) {
     for (const name of COUNTS) totals[name] += stats[name]
     for (const [name, count] of Object.entries(stats.marks)) totals.marks[name] = (totals.marks[name] ?? 0) + count
+    for (const name of stats.situations) totals.situations[name] = (totals.situations[name] ?? 0) + 1
   }
   const of = (verdict: SimResult['verdict']): SimResult[] => ordered.filter((result) => result.verdict === verdict)
   return {

@@ -56,6 +56,8 @@ export interface Scenario {
   readonly syncUs: readonly [number, number]
   /** Weights of the faults this seed has. */
   readonly faults: Readonly<Partial<Record<FaultName, number>>>
+  /** The share of the mode's situations at which this seed aims faults; drawn from the seed if left out. */
+  readonly aimedShare?: number
   /** No more members leave than leaves so many. */
   readonly fewestMembers: number
   /** The chance that the process of a node that has left ends; else it goes on as if it had not heard. */
@@ -80,23 +82,7 @@ export interface Scenario {
 }
 
 /** What may be otherwise than a seed has it. */
-export type ScenarioChanges = Partial<
-  Pick<
-    Scenario,
-    | 'nodes'
-    | 'spares'
-    | 'network'
-    | 'syncUs'
-    | 'timerLateUs'
-    | 'settings'
-    | 'faults'
-    | 'preset'
-    | 'oddLive'
-    | 'wipes'
-    | 'chaosUs'
-    | 'mostChaosUs'
-  >
->
+export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
 
 export function defaultSettings(mode: Mode): Record<string, string> {
   return Object.fromEntries(mode.settings.map((spec) => [spec.name, spec.fallback]))

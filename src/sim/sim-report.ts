@@ -2,6 +2,7 @@
 import { alignedLines } from '../machine/aligned.ts'
 import { type Gaps, gapsOf } from '../machine/shard-gaps.ts'
 import { fields, list, number, oneOf, optional, text } from '../stream/shapes.ts'
+import type { SituationCount } from './coverage.ts'
 import type { Summary } from './runner.ts'
 
 export interface SimReport {
@@ -21,9 +22,11 @@ export interface SimReport {
   readonly thin: readonly number[]
   readonly unknown: readonly number[]
   readonly seconds: number
+  /** With `--coverage`: each situation that the mode declares, and the number of seeds in which it occurred. */
+  readonly coverage?: readonly SituationCount[]
 }
 
-type About = Pick<SimReport, 'mode' | 'bug' | 'seeds' | 'shard' | 'allSeeds'>
+type About = Pick<SimReport, 'mode' | 'bug' | 'seeds' | 'shard' | 'allSeeds' | 'coverage'>
 
 /** Of a part without a seed: `join` has to hear of it, or it counts as lost. */
 export function emptyReport(about: Omit<About, 'seeds'>): SimReport {
@@ -48,6 +51,7 @@ export const isSimReport = fields<SimReport>({
   thin: list(number),
   unknown: list(number),
   seconds: number,
+  coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
 })
 
 /** Each mode, variant and range of seeds is work of its own: a part of one does not stand in for a part of another. */

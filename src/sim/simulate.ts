@@ -36,6 +36,8 @@ export interface SimStats {
   readonly faults: number
   /** What the mode counts: `elections`. */
   readonly marks: Readonly<Record<string, number>>
+  /** Names of the situations that occurred at least once. */
+  readonly situations: readonly string[]
 }
 
 export interface SimViolation {

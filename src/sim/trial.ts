@@ -6,9 +6,11 @@ import type { HistoryEvent } from '../history/types.ts'
 import type { EndpointId, Operation, OperationResult } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import type { FaultView, Mode } from '../modes/mode.ts'
+import type { Arena } from './arena.ts'
 import type { Judgement } from './judge.ts'
 import type { Monitor, NodeTruth } from './monitor.ts'
 import type { Scenario, ScenarioChanges } from './scenario.ts'
+import type { ScriptedFault } from './scripted-fault.ts'
 
 export type Ask = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
 
@@ -49,8 +51,10 @@ export interface Trial {
   readonly script: Script
   /** Operations that must have succeeded under faults, or the seed proves nothing. */
   readonly floorOps: number
-  /** A change of the cluster that clients of this mode can ask for. */
-  order?(random: Random): Ask
+  /** An administrative request, drawn from the cluster's current state (`Endpoint.inspect`); null if none fits now. */
+  order?(random: Random, cluster: Pick<Arena, 'nodes' | 'helpers' | 'leader'>): Ask | null
+  /** The mode's own scripted faults that this seed has. */
+  readonly aimedFaults?: readonly ScriptedFault[]
   /** Throws Violation for whatever is not as it must be in the end. */
   finish(stage: Stage): void
   /** The verdict of the checkers that people use, unless it is `valid`. */

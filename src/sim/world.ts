@@ -52,6 +52,8 @@ export class World implements Surroundings, Arena {
   readonly #newcomers = new Set<EndpointId>()
   readonly network: SimNetwork
   readonly stats: WorldStats = { steps: 0, messages: 0, crashes: 0, powerCuts: 0 }
+  /** The endpoint whose machine is executing a step right now. */
+  running: Endpoint | null = null
   readonly #options: WorldOptions
   readonly #chronicle: Chronicle
   readonly #heap = new EventHeap()
@@ -254,7 +256,12 @@ export class World implements Surroundings, Arena {
     return this.#random.between(0, this.#options.scenario.timerLateUs)
   }
 
+  turning(endpoint: Endpoint): void {
+    this.running = endpoint
+  }
+
   turned(endpoint: Endpoint): void {
+    this.running = null
     this.#chronicle.note('turn', endpoint.id, null)
   }
 
@@ -318,10 +325,12 @@ export class World implements Surroundings, Arena {
   }
 
   #helper(id: EndpointId, random: Random): Machine {
-    const { scenario, mode, bug } = this.#options
+    const { scenario, mode, bug, monitor } = this.#options
     const { nodes, settings } = scenario
     assert(mode.createHelper !== undefined, 'a mode that wants helpers makes them')
-    return mode.createHelper({ id, nodes, helpers: mode.helpers?.(settings) ?? [], settings, bug, random })
+    const machine = mode.createHelper({ id, nodes, helpers: mode.helpers?.(settings) ?? [], settings, bug, random })
+    if (monitor.helperStepped === undefined) return machine
+    return new Spy(machine, (input, output) => monitor.helperStepped?.({ node: id, input, output, status: null }))
   }
 
   /** Held datagrams arrive one right after the other, in the order in which they were sent, as the shim lets them go. */

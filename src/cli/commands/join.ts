@@ -15,6 +15,7 @@ import { inRepository, repositoryRoot } from '../../report/repository.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { verdictTable } from '../../report/text.ts'
 import { exitCode } from '../../sim/command.ts'
+import { coverageTable, isCovered, joinCoverage } from '../../sim/coverage.ts'
 import { isSimReport, type SimReport, simGaps, simTable } from '../../sim/sim-report.ts'
 import { type Context, line, print, room } from '../context.ts'
 import { tableText } from '../marks-file.ts'
@@ -60,7 +61,14 @@ export async function joinCommand(context: Context, paths: readonly string[], { 
   }
   if (sims.length > 0) {
     print(people, ['', ...simTable(sims)])
-    codes.push(...sims.map(exitCode), ...simGaps(simFiles).map((gaps) => tell(context, gaps)))
+    const gaps = simGaps(simFiles)
+    codes.push(...sims.map(exitCode), ...gaps.map((one) => tell(context, one)))
+    // A situation may have occurred in a part that is missing: then the result is undecided, not failed.
+    const isComplete = gaps.every(({ missing }) => missing.length === 0)
+    for (const { mode, counts, seeds } of joinCoverage(sims)) {
+      print(people, ['', ...coverageTable(mode, counts, seeds)])
+      if (isComplete && !isCovered(counts)) codes.push(exit.failed)
+    }
   }
   if (marks !== null && csv !== undefined) {
     if (csv === '-') context.stdout.write(marks.text)

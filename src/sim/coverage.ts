@@ -1,0 +1,49 @@
+/** `sim --coverage`: in how many seeds each of a mode's declared situations occurred. */
+import { alignedLines } from '../machine/aligned.ts'
+import type { Situation } from '../machine/situations.ts'
+
+export interface SituationCount extends Situation {
+  /** The number of seeds in which it occurred at least once. */
+  readonly seeds: number
+}
+
+/** The coverage of one mode over `seeds` seeds. */
+export interface ModeCoverage {
+  readonly mode: string
+  readonly seeds: number
+  readonly counts: readonly SituationCount[]
+}
+
+export function countSituations(declared: readonly Situation[], seeds: Readonly<Record<string, number>>): SituationCount[] {
+  return declared.map(({ name, about }) => ({ name, about, seeds: seeds[name] ?? 0 }))
+}
+
+export function isCovered(counts: readonly SituationCount[]): boolean {
+  return counts.every(({ seeds }) => seeds > 0)
+}
+
+/** Adds up the reports of each mode. Reports made without `--coverage` are left out. */
+export function joinCoverage(
+  reports: readonly { readonly mode: string; readonly done: number; readonly coverage?: readonly SituationCount[] }[],
+): ModeCoverage[] {
+  const modes = new Map<string, { seeds: number; counts: Map<string, SituationCount> }>()
+  for (const { mode, done, coverage } of reports) {
+    if (coverage === undefined) continue
+    const sum = modes.get(mode) ?? { seeds: 0, counts: new Map<string, SituationCount>() }
+    modes.set(mode, sum)
+    sum.seeds += done
+    for (const one of coverage) sum.counts.set(one.name, { ...one, seeds: one.seeds + (sum.counts.get(one.name)?.seeds ?? 0) })
+  }
+  return [...modes].map(([mode, { seeds, counts }]) => ({ mode, seeds, counts: [...counts.values()] }))
+}
+
+/** The rarest situations come last, next to the summary line. */
+export function coverageTable(mode: string, counts: readonly SituationCount[], seeds: number): string[] {
+  const rows = counts
+    .toSorted((a, b) => b.seeds - a.seeds)
+    .map((one) => [one.seeds === 0 ? 'never' : String(one.seeds), one.name, one.about])
+  const missed = counts.filter((one) => one.seeds === 0).map(({ name }) => name)
+  const summary = `coverage: ${counts.length - missed.length} of ${counts.length} situations of ${mode} occurred in ${seeds} seeds`
+  const advice = missed.length === 0 ? [] : [`coverage: never occurred: ${missed.join(' ')}. Run more seeds: 300 reach them all`]
+  return [...alignedLines([['seeds', 'situation', 'what happens'], ...rows]), summary, ...advice]
+}
