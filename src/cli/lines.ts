@@ -1,8 +1,9 @@
 /** Bytes to lines, one at a time and no faster than they are taken, so that a long script is never held whole. */
+import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
-import { SAVE_AS_UTF8, wideEncodingOf } from '../lab/suites/read-text.ts'
 import { UsageError } from '../lab/usage-error.ts'
-import { fromWindows1252 } from '../machine/windows-1252.ts'
+import { BadText, ChunkDecoder, detectFormat, SAVE_AS_UTF8, textFormat } from '../util/text-decoding.ts'
+import { fromWindows1252 } from '../util/windows-1252.ts'
 
 /** A command holds a value of 64 kB at most. Bytes. */
 const MAX_LINE = 1_000_000
@@ -12,15 +13,8 @@ const CR = 0x0d
 /** Line ends are those of every system; a last line without one counts. Throws UsageError for a command in letters that nobody can be sure of. */
 export async function* readLines(input: Readable): AsyncGenerator<string> {
   let rest: Uint8Array = new Uint8Array()
-  let wide: InstanceType<typeof TextDecoder> | null = null
   let number = 0
-  for await (const chunk of input) {
-    let bytes: Uint8Array = typeof chunk === 'string' ? Buffer.from(chunk) : chunk
-    if (number === 0 && rest.length === 0 && wide === null) {
-      const encoding = wideEncodingOf(bytes)
-      if (encoding !== null) wide = new TextDecoder(encoding)
-    }
-    if (wide !== null) bytes = Buffer.from(wide.decode(bytes, { stream: true }))
+  for await (const bytes of withoutUtf16(input)) {
     const all: Uint8Array = rest.length === 0 ? bytes : Buffer.concat([rest, bytes])
     let start = 0
     for (let at = rest.length === 0 ? 0 : Math.max(0, rest.length - 1); at < all.length; at++) {
@@ -38,15 +32,33 @@ export async function* readLines(input: Readable): AsyncGenerator<string> {
   else if (rest.length > 0) yield lineOf(rest, ++number)
 }
 
-/** A comment may be in any letters. */
-function lineOf(bytes: Uint8Array, number: number): string {
+/** Turns UTF-16 into UTF-8 and passes other text on. The first chunk decides, since the writer may wait for an answer before it sends more. */
+async function* withoutUtf16(input: Readable): AsyncGenerator<Uint8Array> {
+  let wide: ChunkDecoder | null | undefined
   try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: number > 1 }).decode(bytes)
-  } catch {
-    const shown = fromWindows1252(bytes)
-    if (shown.trimStart().startsWith('#')) return shown
-    throw new UsageError(`line ${number} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`)
+    for await (const chunk of input) {
+      const bytes: Uint8Array = typeof chunk === 'string' ? Buffer.from(chunk) : chunk
+      if (wide === undefined && bytes.length > 0) {
+        const format = detectFormat(bytes)
+        // A first line may be too short to tell a stray zero from binary data; the parser refuses such lines one by one.
+        const encoding = format.kind === 'binary' && format.name === null ? 'utf-8' : textFormat(format).encoding
+        wide = encoding === 'utf-8' ? null : new ChunkDecoder(encoding)
+      }
+      yield wide ? Buffer.from(wide.write(bytes)) : bytes
+    }
+    wide?.end()
+  } catch (error) {
+    throw error instanceof BadText ? new UsageError(error.in('standard input')) : error
   }
+}
+
+/** A comment may be in any letters. */
+function lineOf(line: Uint8Array, number: number): string {
+  const bytes = Buffer.from(line)
+  if (isUtf8(bytes)) return number === 1 ? bytes.toString().replace(/^\ufeff/, '') : bytes.toString()
+  const shown = fromWindows1252(bytes)
+  if (shown.trimStart().startsWith('#')) return shown
+  throw new UsageError(`line ${number} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`)
 }
 
 export async function readAll(input: Readable): Promise<string> {

@@ -4,10 +4,10 @@ import { messageOf } from '../host/failure.ts'
 import type { CsvShape } from '../lab/marking/csv.ts'
 import { MarksTable } from '../lab/marking/marks-table.ts'
 import type { MarkRow } from '../lab/marking/types.ts'
-import { readTextFile, SAVE_AS_UTF8 } from '../lab/suites/read-text.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { type Shard, shardText } from '../machine/shard.ts'
 import { exit } from '../report/outcome.ts'
+import { BadText, decodeText, withBom } from '../util/text-decoding.ts'
 import { type Context, line } from './context.ts'
 import { writeOutput } from './outputs.ts'
 
@@ -84,9 +84,11 @@ export class MarksFile {
   }
 }
 
-/** Of a table that is continued. Throws UsageError where writing it anew could spoil a name. */
+/** With its byte-order mark, which tells a table made for Excel. Throws UsageError for an encoding in which a name could be misread. */
 export function tableText(file: string): string {
-  const { text, foreign } = readTextFile(file)
-  if (foreign) throw new UsageError(`${file} is there already, and its letters are not certain: ${SAVE_AS_UTF8}`)
-  return text
+  try {
+    return withBom(decodeText(readFileSync(file), 'refuse'))
+  } catch (error) {
+    throw error instanceof BadText ? new UsageError(error.in(file)) : error
+  }
 }

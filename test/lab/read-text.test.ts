@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { updateAnswers } from '../../src/lab/language/match.ts'
 import { readLabs } from '../../src/lab/suites/lab-files.ts'
-import { changeText, readText } from '../../src/lab/suites/read-text.ts'
+import { changeText, readTextFile } from '../../src/lab/suites/read-text.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'read-text-'))
 const written = (name: string, bytes: Uint8Array): string => {
@@ -12,6 +12,7 @@ const written = (name: string, bytes: Uint8Array): string => {
   writeFileSync(path, bytes)
   return path
 }
+const readText = (path: string): string => readTextFile(path).text
 const lab = (answer: string): string =>
   `---\ntitle: Größe\nmode: raft\n---\nGrüße aus Malmö.\n\n\`\`\`lab\n> put a 1\n> get a\n${answer}\n\`\`\`\nEnde, ohne Zeilenende`
 
@@ -60,6 +61,17 @@ it('letters that nobody can be sure of are refused in a command', () => {
     Buffer.from('---\nmode: raft\n---\n```lab\n> # größer\n> put å one\n> put ä two\n> get å\none\n```\n', 'latin1'),
   )
   expect(() => readLabs({ paths: [path], stdin: null, tags: [] })).toThrow(/keys\.md:6: this line has letters that are not saved as UTF-8/)
+})
+
+it('in a folder a binary file is no lab, but a lab in UTF-32 is refused and not left out', () => {
+  mkdirSync(join(folder, 'mixed'))
+  written('mixed/good.md', Buffer.from(lab('1')))
+  const binary = written('mixed/fork.md', Buffer.from([0, 5, 22, 7, 0, 2, 0, 0, 1]))
+  const read = (path: string) => readLabs({ paths: [path], stdin: null, tags: [] })
+  expect(read(join(folder, 'mixed'))).toHaveLength(1)
+  expect(() => read(binary)).toThrow('fork.md: is binary data')
+  written('mixed/wide.md', Buffer.from(Uint32Array.from(lab('1'), (sign) => sign.charCodeAt(0)).buffer))
+  expect(() => read(join(folder, 'mixed'))).toThrow('wide.md: is UTF-32')
 })
 
 it('Windows-1252 has bullets, dashes and curly quotes where Latin-1 has control characters', () => {

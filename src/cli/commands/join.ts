@@ -3,7 +3,6 @@ import { copyFileSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, parse } from 'node:path'
 import { EnvironmentFailure, messageOf } from '../../host/failure.ts'
 import { joinMarks } from '../../lab/marking/join-marks.ts'
-import { readText } from '../../lab/suites/read-text.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { type Gaps, gapsOf } from '../../machine/shard-gaps.ts'
 import { joinRuns, readRun } from '../../report/join-runs.ts'
@@ -95,8 +94,9 @@ function tableAt(csv: string | undefined): Found | null {
 function read(path: string): Found {
   try {
     const file = statSync(path).isDirectory() ? join(path, 'result.json') : path
-    return { file, text: readText(file) }
+    return { file, text: tableText(file) }
   } catch (cause) {
+    if (cause instanceof UsageError) throw cause
     throw new UsageError(`${path} cannot be read: ${messageOf(cause)}`)
   }
 }

@@ -2,10 +2,11 @@
 import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
 import { messageOf } from '../../host/failure.ts'
+import { BadText, SAVE_AS_UTF8 } from '../../util/text-decoding.ts'
 import { uncertainLine } from '../language/markdown.ts'
 import { shown } from '../suites/lab-files.ts'
 import { foldersIn, isFileOrFolder, isMarkdown, markdownBelow, withoutEnding } from '../suites/markdown-below.ts'
-import { readText, readTextFile, SAVE_AS_UTF8 } from '../suites/read-text.ts'
+import { readTextFile } from '../suites/read-text.ts'
 import { UsageError } from '../usage-error.ts'
 import { oneLine } from './types.ts'
 import { asTyped } from './word-processor.ts'
@@ -79,7 +80,13 @@ function stemOf(path: string): string {
 
 function holdsTodo(path: string): boolean {
   const stats = statOf(path)
-  return stats !== null && typeof stats === 'object' && stats.isFile() && stats.size <= LONGEST && TODO.test(asTyped(readText(path)))
+  if (stats === null || typeof stats === 'string' || !stats.isFile() || stats.size > LONGEST) return false
+  try {
+    return TODO.test(asTyped(readTextFile(path).text))
+  } catch (error) {
+    if (error instanceof BadText) return false
+    throw error
+  }
 }
 
 function contentOf(path: string): Solution['content'] {
@@ -100,6 +107,8 @@ function contentOf(path: string): Solution['content'] {
     if (unsure === null) return { ok: true, text }
     return { ok: false, why: `line ${unsure} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}` }
   } catch (error) {
+    if (error instanceof BadText)
+      return error.kind === 'binary' ? noText : { ok: false, why: error.line === 0 ? `it ${error.why}` : error.message }
     return { ok: false, why: `it cannot be read: ${codeOf(error)}` }
   }
 }

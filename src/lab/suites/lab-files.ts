@@ -3,13 +3,14 @@ import { accessSync, constants, statSync } from 'node:fs'
 import { relative } from 'node:path'
 import { checkers } from '../../check/registry.ts'
 import { modes } from '../../modes/registry.ts'
+import { BadText, SAVE_AS_UTF8 } from '../../util/text-decoding.ts'
 import { isLabText, type LabContext, parseLab } from '../language/lab-file.ts'
 import { describeLabProblem, type Lab as LabText } from '../language/lab-types.ts'
 import { uncertainLine } from '../language/markdown.ts'
 import { nearest } from '../language/nearest.ts'
 import { UsageError } from '../usage-error.ts'
 import { isFileOrFolder, markdownBelow } from './markdown-below.ts'
-import { readTextFile, SAVE_AS_UTF8, type TextFile } from './read-text.ts'
+import { readTextFile, type TextFile } from './read-text.ts'
 import { meantPath } from './shipped-labs.ts'
 
 export interface LabSource {
@@ -66,15 +67,27 @@ function textsAt(named: string, stdin: string | null): readonly LabFile[] {
   if (named === '') throw new UsageError('a path is empty; which lab?')
   const path = meantPath(named)
   try {
-    if (!statSync(path).isDirectory()) return [{ file: shown(path), ...readTextFile(path) }]
+    if (!statSync(path).isDirectory()) return labFileAt(path, 'refuse')
     accessSync(path, constants.R_OK)
     return markdownBelow(path)
       .filter((file) => isFileOrFolder(file) === 'file')
-      .map((file) => ({ file: shown(file), ...readTextFile(file) }))
+      .flatMap((file) => labFileAt(file, 'skip'))
       .filter(({ text }) => isLabText(text))
   } catch (error) {
+    if (error instanceof UsageError) throw error
     const { code } = error as NodeJS.ErrnoException
     throw new UsageError(code === 'ENOENT' ? `there is no ${path}` : `cannot read ${path}: ${code ?? String(error)}`)
+  }
+}
+
+/** A folder may hold binary files named like labs, such as the `._lab.md` of macOS. Text that cannot be decoded may be a lab, and is never skipped. */
+function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] {
+  try {
+    return [{ file: shown(path), ...readTextFile(path) }]
+  } catch (error) {
+    if (!(error instanceof BadText)) throw error
+    if (error.kind === 'binary' && binary === 'skip') return []
+    throw new UsageError(error.in(shown(path)))
   }
 }
 

@@ -35,6 +35,7 @@ describe('notations', () => {
     ['UTF-16 with a mark', Buffer.from(`\ufeff${lines(REGISTER)}`, 'utf16le'), [1, 2, 3, 4, 5, 6]],
     ['UTF-16 without one', Buffer.from(lines(REGISTER), 'utf16le'), [1, 2, 3, 4, 5, 6]],
     ['UTF-16, the other way round', Buffer.from(`\ufeff${lines(REGISTER)}`, 'utf16le').swap16(), [1, 2, 3, 4, 5, 6]],
+    ['gzip', gzipSync(lines(REGISTER)), [1, 2, 3, 4, 5, 6]],
     ['a JSON list', JSON.stringify(REGISTER), [1, 1, 1, 1, 1, 1]],
     ['a JSON list laid out to be read', JSON.stringify(REGISTER, null, 1), [2, 8, 14, 20, 26, 35]],
     ['JSON, an entry a line with commas', `[\n${REGISTER.map((entry) => JSON.stringify(entry)).join(',\n')}\n]`, [2, 3, 4, 5, 6, 7]],
@@ -54,7 +55,7 @@ describe('notations', () => {
 
   test.each<[string, string | Buffer, string]>([
     ['Latin-1', Buffer.from(lines(REGISTER), 'latin1'), 'h:4: not UTF-8, so its letters cannot be told apart'],
-    ['gzip', gzipSync(lines(REGISTER)), 'h: is compressed: unpack it first'],
+    ['half a gzip file', gzipSync(lines(REGISTER)).subarray(0, 50), 'h: is a damaged or incomplete gzip file'],
     ['no history at all', 'time;client;value\n1;2;3\n', 'h:1: not JSON, not EDN, and no operation as Jepsen prints it: time;client;value'],
     ['a broken line', `${lines(REGISTER)}{"process":1,\n${lines(REGISTER)}`, 'h:7: not JSON'],
     [

@@ -1,0 +1,82 @@
+/** Tells from the first bytes of a file whether it is text, and in which encoding. `text-decoding.ts` decodes it. */
+import { isUtf8 } from 'node:buffer'
+
+export type UnicodeEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
+
+export type Format =
+  /** `bomBytes`: the length of the byte-order mark, 0 without one. */
+  | { readonly kind: 'text'; readonly encoding: UnicodeEncoding; readonly bomBytes: number }
+  | { readonly kind: 'gzip' }
+  | { readonly kind: 'utf-32' }
+  /** `name`: such as "a PDF file", if the format has a signature. */
+  | { readonly kind: 'binary'; readonly name: string | null }
+
+/** `detectFormat` looks at this many bytes. */
+export const HEAD_BYTES = 4096
+
+/** Text may hold a stray control byte. Random bytes hold about 10 %. */
+const MAX_CONTROL_SHARE = 0.02
+/** Control characters other than bell, backspace, white space, ctrl-Z and escape, which logs and DOS files hold. */
+const CONTROLS = /[\0-\x06\x0e-\x19\x1c-\x1f]/g
+
+const SIGNATURES: readonly (readonly [RegExp, string])[] = [
+  [/^PK\x03\x04/, 'a zip archive, or a Word or Excel file'],
+  [/^\xd0\xcf\x11\xe0/, 'an old Word or Excel file'],
+  [/^%PDF-\d/, 'a PDF file'],
+  [/^BZh[1-9]1AY&SY/, 'a bzip2 file'],
+  [/^\xfd7zXZ\0/, 'an xz file'],
+  [/^\x28\xb5\x2f\xfd/, 'a zstd file'],
+  [/^[\s\S]{257}ustar(?:\0| {2}\0)/, 'a tar archive'],
+]
+
+/** `bytes`: the first HEAD_BYTES of the file, or all of a shorter one. Text in a one-byte encoding counts as UTF-8 here, and fails in decoding. */
+export function detectFormat(bytes: Uint8Array): Format {
+  const head = Buffer.from(bytes.subarray(0, HEAD_BYTES))
+  const signs = head.toString('latin1')
+  if (signs.startsWith('\x1f\x8b')) return { kind: 'gzip' }
+  if (signs.startsWith('\xff\xfe\0\0') || signs.startsWith('\0\0\xfe\xff')) return { kind: 'utf-32' }
+  if (signs.startsWith('\xef\xbb\xbf')) return { kind: 'text', encoding: 'utf-8', bomBytes: 3 }
+  if (signs.startsWith('\xff\xfe')) return { kind: 'text', encoding: 'utf-16le', bomBytes: 2 }
+  if (signs.startsWith('\xfe\xff')) return { kind: 'text', encoding: 'utf-16be', bomBytes: 2 }
+  const name = SIGNATURES.find(([signature]) => signature.test(signs))?.[1]
+  if (name !== undefined) return { kind: 'binary', name }
+  if (!head.includes(0)) return { kind: 'text', encoding: 'utf-8', bomBytes: 0 }
+  if (isUtf32(head)) return { kind: 'utf-32' }
+  const wide = utf16Of(head)
+  if (wide !== null) return { kind: 'text', encoding: wide, bomBytes: 0 }
+  // A power cut can leave zeros at the end of a log. They do not make it binary.
+  const written = signs.slice(0, head.findLastIndex((byte) => byte !== 0) + 1)
+  return written !== '' && isPlausible(written) ? { kind: 'text', encoding: 'utf-8', bomBytes: 0 } : { kind: 'binary', name: null }
+}
+
+function isUtf32(head: Buffer): boolean {
+  const offsets = Array.from({ length: head.length >> 2 }, (_, index) => 4 * index)
+  const isCodePoint = (unit: number): boolean => unit >= 0x09 && unit <= 0x10ffff
+  const inOrder = (read: (at: number) => number): boolean =>
+    offsets.every((at) => isCodePoint(read(at))) && offsets.some((at) => read(at) < 0x80)
+  return offsets.length > 0 && (inOrder((at) => head.readUInt32LE(at)) || inOrder((at) => head.readUInt32BE(at)))
+}
+
+/**
+ * UTF-16 without a byte-order mark shows in its ASCII characters, each a byte beside a zero. In a Latin script they are a large share. In other
+ * scripts they may be only the blanks and line ends; then the bytes must also be implausible as UTF-8 with a stray zero.
+ */
+function utf16Of(head: Buffer): UnicodeEncoding | null {
+  const even = head.subarray(0, head.length & ~1)
+  const [little, big] = [even.toString('utf16le'), Buffer.from(even).swap16().toString('utf16le')]
+  const ascii = (text: string): number => count(text, /[\t\n\r -~]/g)
+  const [encoding, text] = ascii(little) >= ascii(big) ? (['utf-16le', little] as const) : (['utf-16be', big] as const)
+  // The head may end inside a surrogate pair.
+  if (!isPlausible(text) || /\p{Surrogate}/u.test(text.replace(/[\ud800-\udbff]$/, ''))) return null
+  if (ascii(text) * 3 > text.length) return encoding
+  const asUtf8 = head.subarray(0, head.lastIndexOf(0))
+  return /[\t\n ]/.test(text) && !(isUtf8(asUtf8) && isPlausible(asUtf8.toString())) ? encoding : null
+}
+
+function isPlausible(text: string): boolean {
+  return count(text, CONTROLS) <= text.length * MAX_CONTROL_SHARE
+}
+
+function count(text: string, pattern: RegExp): number {
+  return text.match(pattern)?.length ?? 0
+}

@@ -1,0 +1,16 @@
+/** Windows-1252, by table: some versions of Node 20 decode it as Latin-1, which has no bullets, dashes or curly quotes. */
+
+/** Bytes 0x80 to 0x9f; the five unassigned ones map to themselves. Every other byte is as in Latin-1. */
+const HIGH = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ'
+
+export function fromWindows1252(bytes: Buffer): string {
+  return bytes.toString('latin1').replace(/[\x80-\x9f]/g, (control) => HIGH.charAt(control.charCodeAt(0) - 0x80))
+}
+
+/** Null if the text has a character that Windows-1252 lacks. */
+export function toWindows1252(text: string): Buffer | null {
+  const latin1 = text.replace(/[^\0-\x7f\xa0-\xff]/g, (sign) =>
+    HIGH.includes(sign) ? String.fromCharCode(0x80 + HIGH.indexOf(sign)) : '\uffff',
+  )
+  return latin1.includes('\uffff') ? null : Buffer.from(latin1, 'latin1')
+}
