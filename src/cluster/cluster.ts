@@ -148,6 +148,7 @@ export class Cluster extends SeenCluster {
       member.disown()
       member.lostDisk = !amnesiac
       member.hasFiles = false
+      member.hasFlippedBit = false
       member.keep()
     })
   }
@@ -172,7 +173,10 @@ export class Cluster extends SeenCluster {
   async flip(ids: readonly EndpointId[]): Promise<void> {
     const fault = ++this.#faults
     await this.#each(ids, async (member) => reachOfFlip(member.id, folderOf(member)))
-    await this.#each(ids, async (member) => flipBit(member.id, folderOf(member), this.#faultRandom(fault, member.id)))
+    await this.#each(ids, async (member) => {
+      flipBit(member.id, folderOf(member), this.#faultRandom(fault, member.id))
+      member.hasFlippedBit = true
+    })
   }
 
   /** In force at once and after restarts, until set again. */

@@ -36,6 +36,8 @@ export class Member {
   lostDisk = false
   /** Its last life had files, and the lab has not taken them away since. */
   hasFiles = false
+  /** `disk flip` corrupted its log, and it has not been wiped since. */
+  hasFlippedBit = false
   clock: ClockFault = STEADY_CLOCK
   disk: DiskFault = SOUND_DISK
   life: NodeProcess | null = null

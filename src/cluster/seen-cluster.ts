@@ -53,6 +53,10 @@ export class SeenCluster {
     return this.roster.get(id).disk
   }
 
+  hasFlippedBit(id: EndpointId): boolean {
+    return this.roster.get(id).hasFlippedBit
+  }
+
   /** A clock or disk rule is in force on some node. */
   get bent(): boolean {
     return this.roster.all.some((member) => member.bent)

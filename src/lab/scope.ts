@@ -1,7 +1,7 @@
 /** What a command sees while it runs, and the nodes its sets mean. */
 import type { EndpointId } from '../machine/contract.ts'
 import { isNode } from '../machine/ids.ts'
-import { kindOf } from '../modes/kind-of.ts'
+import { isStandby, kindOf } from '../modes/kind-of.ts'
 import { leadWordsOf } from '../modes/lead-words.ts'
 import { Refusal } from './answer.ts'
 import type { SetExpr } from './language/ast.ts'
@@ -30,7 +30,8 @@ export function keepsData({ mode }: Run, id: EndpointId): boolean {
 
 /** As the last status said. */
 export function setContext({ run, session }: Pick<Scope, 'run' | 'session'>): SetContext {
-  const states = new Map(run.processViews().map((view) => [view.id, view.state]))
+  const views = new Map(run.processViews().map((view) => [view.id, view]))
+  const groups = run.mode.groups?.(run.cluster.ids, run.settings)
   const homes = run.mode.homes?.bind(run.mode)
   const voters = run.mode.membership?.(run.views())?.voters
   return {
@@ -40,7 +41,9 @@ export function setContext({ run, session }: Pick<Scope, 'run' | 'session'>): Se
     clients: run.plan.clients,
     leader: run.summary().leader,
     led: leadWordsOf(run.mode),
-    state: (id) => states.get(id) ?? 'dead',
+    state: (id) => views.get(id)?.state ?? 'dead',
+    isStandby: (id) => isStandby(views.get(id)?.status),
+    ...(groups !== undefined && { groups }),
     ...(voters !== undefined && { voters }),
     last: run.last,
     random: run.random,
@@ -82,7 +85,7 @@ export function rememberLast({ run, author }: Scope, ids: readonly EndpointId[])
 /** What a set means is looked up as it is now, not as the last status said. */
 async function asOfNow(scope: Scope, sets: readonly SetExpr[]): Promise<void> {
   const kinds = new Set(sets.flatMap((set) => set.items.map(({ kind }) => kind)))
-  if (kinds.has('home') || kinds.has('homes') || kinds.has('fallback')) await scope.run.refresh()
+  if (kinds.has('home') || kinds.has('homes') || kinds.has('fallback') || kinds.has('role')) await scope.run.refresh()
   if (kinds.has('lead') || kinds.has('follow') || kinds.has('followAll')) await awaitLeader(scope)
 }
 

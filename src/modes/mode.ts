@@ -202,6 +202,8 @@ export interface Mode {
   createClient(options: ClientRoleOptions): Machine
   /** The kinds of processes beside the nodes that the mode may have. */
   readonly helperKinds?: readonly HelperKind[]
+  /** The replica groups that these nodes form, by name (`g1`). Each name is a set of nodes in commands. */
+  groups?(nodes: readonly EndpointId[], settings: Settings): ReadonlyMap<string, readonly EndpointId[]>
   /** Processes beside the nodes that these settings want: `b0`, a load balancer. None if left out. */
   helpers?(settings: Settings): readonly EndpointId[]
   createHelper?(options: HelperRoleOptions): Machine

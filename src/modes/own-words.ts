@@ -67,8 +67,8 @@ export interface DataCommandSpec {
   /** Lines that parse in a five-node cluster. */
   readonly examples: readonly string[]
   /** What the operation's value is: a text after the key, words, or the duration of the option `for`. Left out: it has none. */
-  readonly value?:
-    | { readonly kind: 'text' }
+  readonly value?: /** `label`: the word that stands before the value in answers; it may be typed too. */
+    | { readonly kind: 'text'; readonly label?: string }
     /** Any number of words after the key, with `name=value` among them. The mode reads them, as one text in which quotes stay. */
     | { readonly kind: 'words' }
     | { readonly kind: 'for'; readonly fallback: string; readonly help: string }

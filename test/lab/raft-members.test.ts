@@ -46,3 +46,8 @@ test('nobody may leave where those that are left could not decide', async () => 
   expect(await say('leave $dead')).toMatch(/^ok n\d left; undo: join n\d$/)
   await must('expect voters = 2', 'put city Oslo timeout=5s')
 })
+
+test('without a majority, a change of members ends at its timeout', async () => {
+  await must('kill follower')
+  expect(await say('join n9 timeout=200ms')).toMatch(/^(fail|unknown) /)
+})

@@ -24,6 +24,14 @@ describe('on three nodes', () => {
     expect(shared.lab.run.faults()).toEqual([])
   })
 
+  test('disk ok does not claim to repair a flipped bit', async () => {
+    await must('join n4', 'disk n4 flip')
+    expect(await say('disk n4 ok')).toMatch(/does not repair the flipped bit in the log of n4; only wipe n4 does$/)
+    await must('wipe n4')
+    expect(await say('disk n4 ok')).toBe('ok the disks of n4 are sound again')
+    await must('leave n4')
+  })
+
   test('a full disk halts its node with a reason; recover brings it back', async () => {
     await must('let victim = follower')
     expect(await say('disk $victim full')).toMatch(/^ok disk of n\d: full; undo: disk n\d ok, then restart n\d$/)

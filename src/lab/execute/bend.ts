@@ -58,7 +58,7 @@ export async function executeDisk(scope: Scope, { nodes, change }: DiskCommand):
   if (change.kind !== 'ok') rememberLast(scope, ids)
   switch (change.kind) {
     case 'ok':
-      return ok(`the disks of ${names} are ${scope.author === 'chaos' ? 'as others left them' : 'sound again'}`)
+      return ok(`the disks of ${names} ${scope.author === 'chaos' ? 'are as others left them' : repaired(run, ids)}`)
     case 'flip':
       return ok(`flipped one bit in the log of ${names}; it shows at the next restart, and wipe is the only cure`)
     case 'slow':
@@ -67,6 +67,12 @@ export async function executeDisk(scope: Scope, { nodes, change }: DiskCommand):
     case 'fail':
       return ok(`disk of ${names}: ${change.kind}; undo: disk ${names} ok, then restart ${names}`)
   }
+}
+
+function repaired({ cluster }: Run, ids: readonly EndpointId[]): string {
+  const flipped = ids.filter((id) => cluster.hasFlippedBit(id)).join(' ')
+  if (flipped === '') return 'are sound again'
+  return `work, but that does not repair the flipped bit in the log of ${flipped}; only wipe ${flipped} does`
 }
 
 /** In their turn, so that no restart reads the disk before its damage is known. */

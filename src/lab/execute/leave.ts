@@ -19,10 +19,10 @@ const REMOVE_TIMEOUT_MS = 10_000
 export async function leave(scope: Scope, command: Command): Promise<Done> {
   const { run } = scope
   const { node, via } = await goer(scope, command)
-  if (stateOf(scope, node) === 'dead') return removeDead(scope, node, via)
+  if (stateOf(scope, node) === 'dead') return removeDead(scope, node, via, command)
   // A node that lives is asked itself; for one that sleeps another waits.
   const through = via ?? (stateOf(scope, node) === 'live' ? node : liveBut(scope, [node])) ?? node
-  const timeoutMs = LEAVE_TIMEOUT_MS * scope.session.patience
+  const timeoutMs = (command.timeoutMs ?? LEAVE_TIMEOUT_MS) * scope.session.patience
   const watch = run.leaving.watch(node)
   const over = new AbortController()
   const until = AbortSignal.any([over.signal, scope.signal])
@@ -70,8 +70,8 @@ async function ended(scope: Scope, node: EndpointId, end: LeaveEnd): Promise<Don
 }
 
 /** Its data cannot be handed over any more. */
-async function removeDead(scope: Scope, node: EndpointId, via: EndpointId | null): Promise<Done> {
-  const failed = await removeNow(scope, node, via)
+async function removeDead(scope: Scope, node: EndpointId, via: EndpointId | null, command: Command): Promise<Done> {
+  const failed = await removeNow(scope, node, via, command)
   if (failed !== null) return failed
   scope.run.events.emit('note', `${node} was dead and could hand over nothing: a write that no other node has is lost`)
   return ok(`${node} left; undo: join ${node}`)
@@ -79,18 +79,23 @@ async function removeDead(scope: Scope, node: EndpointId, via: EndpointId | null
 
 export async function remove(scope: Scope, command: Command): Promise<Done> {
   const { node, via } = await goer(scope, command)
-  const failed = await removeNow(scope, node, via)
+  const failed = await removeNow(scope, node, via, command)
   return failed ?? ok(`removed ${node} without its data: a write that no other node has is lost; undo: join ${node}`)
 }
 
 /** Null: done. In the node's turn: nobody restarts it while the ring lets it go. */
-function removeNow(scope: Scope, node: EndpointId, via: EndpointId | null): Promise<Done | null> {
+function removeNow(
+  scope: Scope,
+  node: EndpointId,
+  via: EndpointId | null,
+  { timeoutMs = REMOVE_TIMEOUT_MS }: Command,
+): Promise<Done | null> {
   const { run, session } = scope
   return run.turns.take([node], async () => {
     if (!run.cluster.ids.includes(node)) throw new Refusal(`${node} is gone; the nodes are ${run.cluster.ids.join(' ')}`)
     const through = via ?? liveBut(scope, [node])
     if (through === null) throw new Refusal('no node is live that could be told')
-    const result = await run.members.ask('remove', { node, via: through, timeoutMs: REMOVE_TIMEOUT_MS * session.patience })
+    const result = await run.members.ask('remove', { node, via: through, timeoutMs: timeoutMs * session.patience })
     // It had left, or never came in: only its process is there.
     const isOut = result.outcome === 'ok' || result.code === 'no-member'
     if (isOut) {

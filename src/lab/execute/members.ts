@@ -28,7 +28,7 @@ export function executeMembers(scope: Scope, command: MemberCommand): Promise<Do
   }
 }
 
-async function join(scope: Scope, { node: named, seed }: Extract<MemberCommand, { name: 'join' }>): Promise<Done> {
+async function join(scope: Scope, { node: named, seed, timeoutMs }: Extract<MemberCommand, { name: 'join' }>): Promise<Done> {
   const { run } = scope
   const node = newcomer(scope, named)
   // One that has not handed over all it has runs still: it need only be taken in again.
@@ -42,7 +42,7 @@ async function join(scope: Scope, { node: named, seed }: Extract<MemberCommand, 
     if (!runs) await addNode(run, node)
     return asked
   })
-  const { result, through } = await joinThrough(scope, node, first, seed === null ? MOST_SEEDS : 1)
+  const { result, through } = await joinThrough(scope, node, first, seed === null ? MOST_SEEDS : 1, timeoutMs)
   if (result.outcome === 'ok') return ok(`${node} joined through ${through}; undo: leave ${node}`)
   // Nobody knows whether it is in: a node that others may count on stays.
   if (result.outcome === 'info') return unknown(codeOf(result), `${whyOf(result)}; ${node} runs and may still come in; undo: leave ${node}`)
@@ -56,11 +56,15 @@ async function joinThrough(
   node: EndpointId,
   first: EndpointId,
   most: number,
+  timeoutMs: number | undefined,
 ): Promise<{ readonly result: OperationResult; readonly through: EndpointId }> {
   const { run, session } = scope
   const asked = [first]
+  const nowMs = (): number => run.clock.nowNs() / 1e6
+  const endMs = timeoutMs === undefined ? null : nowMs() + timeoutMs * session.patience
   for (let through = first, unsure = false; ; asked.push(through)) {
-    const result = await run.members.ask('join', { node, seed: through, timeoutMs: JOIN_TIMEOUT_MS * session.patience })
+    const leftMs = endMs === null ? JOIN_TIMEOUT_MS * session.patience : Math.max(1, Math.ceil(endMs - nowMs()))
+    const result = await run.members.ask('join', { node, seed: through, timeoutMs: leftMs })
     unsure ||= result.outcome === 'info'
     const next = result.outcome === 'ok' || result.code !== 'no-change' || asked.length === most ? null : liveBut(scope, [node, ...asked])
     // What an earlier one may have brought about no later one can rule out.

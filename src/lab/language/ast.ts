@@ -3,6 +3,10 @@ import type { HealthState } from '../../modes/mode.ts'
 
 export type SetItem =
   | { readonly kind: 'node' | 'client' | 'helper'; readonly id: string }
+  /** The nodes of a replica group: `g1`. */
+  | { readonly kind: 'group'; readonly name: string }
+  /** Helpers by their role: the active one (`monitor`), or all (`monitors`). Their ids begin with `letter`. */
+  | { readonly kind: 'role'; readonly name: string; readonly letter: string; readonly all: boolean }
   | { readonly kind: 'dead' | 'asleep' | 'last' | 'rest' | 'all' | 'clients' }
   /** The node that decides, and one of the others: `leader` and `follower`, or what the mode calls them (`Mode.led`). */
   | { readonly kind: 'lead' | 'follow' }
@@ -162,7 +166,9 @@ export type ProcessCommand =
   /** `amnesiac`: the node may vote as if nothing happened, a labelled broken mode. */
   | { readonly name: 'wipe'; readonly nodes: SetExpr; readonly amnesiac: boolean }
 
-export type MemberCommand =
+export type MemberCommand = MemberChange & { readonly timeoutMs?: number }
+
+type MemberChange =
   /** A node that is not there yet: its name, or the variable that has it. `seed` tells it of the others; null: the lab chooses. `standby`: it stays a learner. */
   | {
       readonly name: 'join'

@@ -50,6 +50,7 @@ export interface ModeWords {
   readonly homes?: Mode['homes'] | undefined
   /** Processes such as `b0` stand beside its nodes under some settings. */
   readonly helperKinds?: readonly HelperKind[]
+  readonly groups?: Mode['groups'] | undefined
   /** There if one node decides for the others. */
   readonly led?: LeadWords
   readonly refuse?: Mode['refuse'] | undefined

@@ -26,6 +26,9 @@ export interface SetContext {
   readonly helpers?: readonly EndpointId[]
   /** Those of them that `dead` and `asleep` mean as well. */
   readonly keepers?: readonly EndpointId[]
+  /** Whether this helper says that another one of its kind is at work. */
+  isStandby?(id: EndpointId): boolean
+  readonly groups?: ReadonlyMap<string, readonly EndpointId[]>
   /** Those on the network now. */
   readonly clients?: readonly EndpointId[]
   /** The homes of a key in order, and the nodes that stand in for one of them; absent in a mode whose keys have none. */
@@ -113,6 +116,7 @@ function isExact(item: SetItem, ids: readonly EndpointId[]): boolean {
     case 'home':
       return true
     case 'variable':
+    case 'role':
       return ids.length === 1
     default:
       return false
@@ -132,6 +136,10 @@ function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>
       return members.includes(item.id) ? { ids: [item.id] } : { why: `there is no ${item.id}; the nodes are ${listNodes(members)}` }
     case 'helper':
       return pickHelper(item.id, context)
+    case 'group':
+      return pickGroup(item.name, context)
+    case 'role':
+      return pickRole(item, context)
     case 'lead':
       return leader === null ? { why: `there is no ${led.lead} now` } : { ids: [leader] }
     case 'follow':
@@ -172,6 +180,20 @@ function pickHelper(id: EndpointId, { helpers = [] }: SetContext): Picked {
   return { why: helpers.length === 0 ? `there is no ${id} under these settings` : `there is no ${id}; there is ${helpers.join(' ')}` }
 }
 
+function pickGroup(name: string, { groups = new Map() }: SetContext): Picked {
+  return some(groups.get(name) ?? [], `there is no group ${name}; the groups are ${[...groups.keys()].join(' ')}`)
+}
+
+/** A helper that is alone in its role is meant in any state, so that `restart monitor` undoes `kill monitor`. */
+function pickRole({ name, letter, all }: Extract<SetItem, { kind: 'role' }>, { helpers = [], state, isStandby }: SetContext): Picked {
+  const ids = helpers.filter((id) => id.startsWith(letter))
+  if (all || ids.length <= 1) return some(ids, `there is no ${name} under these settings`)
+  const atWork = ids.filter((id) => state(id) === 'live' && isStandby?.(id) !== true)
+  if (atWork.length === 1) return { ids: atWork }
+  const why = atWork.length === 0 ? `no ${name} is at work now` : `${atWork.length} ${name}s are at work`
+  return { why: `${why}; name one of ${ids.join(' ')}` }
+}
+
 type Called = readonly [how: string, one: string, several: string]
 
 function choose(from: readonly EndpointId[], count: number, [how, one, several]: Called, random: Random): Picked {
@@ -187,7 +209,7 @@ function some(ids: readonly EndpointId[], why: string): Picked {
 function fromVariable(name: string, context: SetContext): Picked {
   const value = context.variable(name)
   if (value === undefined) return { why: `nothing is named $${name}` }
-  const ids = typeof value === 'string' ? [value] : value
+  const ids = typeof value === 'string' ? (context.groups?.get(value) ?? [value]) : value
   const { members, helpers = [] } = context
   if (Array.isArray(ids) && ids.length > 0 && ids.every((id) => isNode(id) || helpers.includes(id))) {
     const gone = ids.find((id) => isNode(id) && !members.includes(id))

@@ -34,6 +34,8 @@ const HOME_WORDS: readonly SetWord[] = [
   ['fallback(K)', 'the nodes that stand in for a home of it now'],
 ]
 
+const GROUP_WORD: SetWord = ['g1', 'the servers of a group; g2 is the next group']
+
 /** Those that a mode adds where one node decides. */
 function ledWords({ lead, follow, followAll, term }: LeadWords): readonly SetWord[] {
   return [
@@ -44,13 +46,36 @@ function ledWords({ lead, follow, followAll, term }: LeadWords): readonly SetWor
 }
 
 /** The sets there are in this mode, for help and completion. */
-export function setWordsOf({ led, homes }: ModeWords): readonly SetWord[] {
-  return [...(led === undefined ? [] : ledWords(led)), ...COMMON_WORDS, ...(homes === undefined ? [] : HOME_WORDS)]
+export function setWordsOf(mode: ModeWords): readonly SetWord[] {
+  const { led, homes, groups } = mode
+  return [
+    ...(led === undefined ? [] : ledWords(led)),
+    ...(groups === undefined ? [] : [GROUP_WORD]),
+    ...roleItems(mode).map(([word, { name, all }]): SetWord => [word, all ? `every ${name}` : `the ${name}; of several, the one at work`]),
+    ...COMMON_WORDS,
+    ...(homes === undefined ? [] : HOME_WORDS),
+  ]
+}
+
+/** Each kind of helper has two words: `balancer` and `balancers` for the kind `load balancer`. */
+function roleItems({ helperKinds = [] }: ModeWords): readonly (readonly [word: string, item: Extract<SetItem, { kind: 'role' }>])[] {
+  return helperKinds.flatMap(({ name, letter }) => {
+    const word = name.slice(name.lastIndexOf(' ') + 1)
+    return [false, true].map((all) => [all ? `${word}s` : word, { kind: 'role', name, letter, all }] as const)
+  })
+}
+
+/** The set that a group name or a helper's role stands for in this mode. */
+function namedItem(mode: ModeWords, text: string): SetItem | undefined {
+  if (mode.groups !== undefined && /^g[1-9]\d{0,2}$/.test(text)) return { kind: 'group', name: text }
+  return roleItems(mode).find(([word]) => word === text)?.[1]
 }
 
 /** Whether a set begins so, in this mode or in another: what stands there is then read as one. */
 export function isSetWord(text: string, context: LanguageContext): boolean {
   if (/^(?:n?\d+|\$.*|home|homes|fallback)$/.test(text)) return true
+  // A role that is also a subject of `expect`, such as `controller`, is read as that subject: it has the value none while nobody is at work.
+  if (namedItem(context.mode, text) !== undefined) return !context.mode.subjects.some(({ name }) => name === text)
   return setWordsOf(context.mode).some(([word]) => word === text) || ledElsewhere(context, text) !== undefined
 }
 
@@ -113,6 +138,8 @@ function parseItem(expression: Expression, rules: SetRules): SetItem {
   if (node !== null) return { kind: 'node', id: known(`n${node[1]}`, column, rules.context) }
   if (text.startsWith('$')) return { kind: 'variable', name: variableName(text, column, rules.context) }
   if (hasHelper(rules.context.mode, text)) return { kind: 'helper', id: text }
+  const named = namedItem(rules.context.mode, text)
+  if (named !== undefined) return named
   if (/^[cl]\d{1,3}$/.test(text)) {
     if (!rules.clients) reject(`${text} is a client; nodes are meant here`, column)
     return { kind: 'client', id: text }
@@ -204,7 +231,7 @@ function keySet(word: 'home' | 'homes' | 'fallback', expression: Expression, col
 
 function unknownWord(text: string, column: number, rules: SetRules): never {
   const { context } = rules
-  const helper = helperElsewhere(context, text, (mode) => hasHelper(mode, text))
+  const helper = helperElsewhere(context, text, (mode) => hasHelper(mode, text) || namedItem(mode, text) !== undefined)
   if (helper !== undefined) rejectLater(helper, column)
   const led = ledElsewhere(context, text)
   if (led !== undefined) {

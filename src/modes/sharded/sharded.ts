@@ -16,7 +16,7 @@ import { glossary } from './glossary.ts'
 import { ORDERS } from './messages.ts'
 import { OwnedParts } from './owned-parts.ts'
 import { readOptions, settings } from './settings.ts'
-import { groupOf } from './shard-map.ts'
+import { groupOf, groupsOf } from './shard-map.ts'
 import { TableClient } from './tables/client.ts'
 import { FragmentReader } from './tables/fragment-reader.ts'
 import { whyNoTables } from './tables/known.ts'
@@ -66,6 +66,7 @@ export const sharded: Mode = {
   createClient: (options) => new TableClient(options),
   helperKinds: [{ letter: 'v', name: 'controller', disk: true }],
   helpers: controllerIds,
+  groups: (nodes, given) => groupsOf(nodes, readOptions(given).replicas),
   createHelper: (options) => {
     const make: MakeDecider = (keeper) => new ShardController(options, keeper)
     return options.helpers.length === 1 ? new Alone(make, false) : new OnRaft(options, make, true)

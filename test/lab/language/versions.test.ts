@@ -143,7 +143,7 @@ describe('processes beside the nodes', () => {
   it('are meant where they are named', () => {
     expect(parsed('kill b0', inDynamo)).toMatchObject({ nodes: { items: [{ kind: 'helper', id: 'b0' }] } })
     expect(parsed('cut c1 | b0', inDynamo)).toMatchObject({ link: { to: { items: [{ kind: 'helper', id: 'b0' }] } } })
-    expect(complete('kill b', 6, inDynamo, names).candidates).toEqual(['b0'])
+    expect(complete('kill b', 6, inDynamo, names).candidates).toEqual(['balancer', 'balancers', 'b0'])
   })
 
   it('belong to a mode that has some', () => {

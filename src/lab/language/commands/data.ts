@@ -9,10 +9,12 @@ import type { ArgSpec, OptionSpec } from '../spec.ts'
 import { quote, type Token } from '../tokens.ts'
 
 /** Who asks whom, and for how long. */
+export const MAX_TIMEOUT_MS = 600_000
+
 export const OPTIONS: readonly OptionSpec[] = [
   { name: 'as', kind: 'client', help: 'the client that asks: c0, c1 …' },
   { name: 'via', kind: 'node', help: 'only this node is asked, also if it names another one that could answer' },
-  { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'how long to try; 3s by default' },
+  { name: 'timeout', kind: 'duration', min: 1, max: MAX_TIMEOUT_MS, help: 'how long to try; 3s by default' },
 ]
 
 /** Names among the words are the mode's own; and an operation that is several asks no single node. */
@@ -103,10 +105,17 @@ export function modeDataCommands(mode: ModeWords): CoreCommand[] {
 
 function askedFor({ value }: DataCommandSpec, cursor: Cursor): string | null {
   if (value === undefined) return null
-  if (value.kind === 'text') return cursor.value()
+  if (value.kind === 'text') return labelledValue(cursor, value.label)
   if (value.kind === 'words') return allWords(cursor)
   const ms = cursor.number('for')
   return ms === undefined ? value.fallback : formatDuration(ms)
+}
+
+/** People copy a value from an answer together with its label and colon: `done jobs receipt 2.2:`. */
+function labelledValue(cursor: Cursor, label: string | undefined): string {
+  if (label === undefined) return cursor.value()
+  cursor.takeWord(label)
+  return cursor.value().replace(/:$/, '')
 }
 
 /** What is left of the line, in its order; quotes stay, so that "null" and null are two things. */

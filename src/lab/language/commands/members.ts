@@ -3,7 +3,7 @@ import type { CoreCommand } from '../command.ts'
 import type { ModeWords } from '../context.ts'
 import type { Cursor } from '../cursor.ts'
 import { reject } from '../errors.ts'
-import { OPTIONS, options } from './data.ts'
+import { MAX_TIMEOUT_MS, OPTIONS, options } from './data.ts'
 
 /** More nodes than a machine has room for; keeps names sane. */
 const MOST = 999
@@ -104,8 +104,25 @@ const LOGGED: readonly CoreCommand[] = [
   },
 ]
 
+const TIMEOUT: CoreCommand['options'][number] = {
+  name: 'timeout',
+  kind: 'duration',
+  min: 1,
+  max: MAX_TIMEOUT_MS,
+  help: 'how long to wait for the answer; the change may still happen after that',
+}
+
 export function withMembers(command: CoreCommand, { logsMembers }: ModeWords): CoreCommand {
-  return (logsMembers === true ? LOGGED.find(({ name }) => name === command.name) : undefined) ?? command
+  if (!memberCommands.includes(command)) return command
+  const own = (logsMembers === true ? LOGGED.find(({ name }) => name === command.name) : undefined) ?? command
+  return {
+    ...own,
+    options: [...own.options, TIMEOUT],
+    parse: (cursor, inner) => {
+      const timeoutMs = cursor.number('timeout')
+      return { ...own.parse(cursor, inner), ...(timeoutMs !== undefined && { timeoutMs }) }
+    },
+  }
 }
 
 /** The operations on the cluster that only this mode has, as commands: a client asks for them as it asks for data. */

@@ -40,7 +40,7 @@ export const dataCommands: readonly DataCommandSpec[] = [
     usage: ['done K RECEIPT'],
     help: 'tells a queue that a job is finished, by the receipt that came with it',
     examples: ['done jobs 1.1'],
-    value: { kind: 'text' },
+    value: { kind: 'text', label: 'receipt' },
   },
   { name: 'queue', usage: ['queue K'], help: 'the jobs of a queue, and who has them', examples: ['queue jobs'] },
 ]
