@@ -62,6 +62,8 @@ function isUtf32(head: Buffer): boolean {
  * scripts they may be only the blanks and line ends; then the bytes must also be implausible as UTF-8 with a stray zero.
  */
 function utf16Of(head: Buffer): UnicodeEncoding | null {
+  // A longer head of odd length may be the start of a stream, or a file that was cut off.
+  if (head.length % 2 === 1 && head.length < 8) return null
   const even = head.subarray(0, head.length & ~1)
   const [little, big] = [even.toString('utf16le'), Buffer.from(even).swap16().toString('utf16le')]
   const ascii = (text: string): number => count(text, /[\t\n\r -~]/g)
