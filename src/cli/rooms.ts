@@ -72,7 +72,7 @@ export interface Rooms {
   /** All files parse before any starts; a bad one is a usage error with file and line. */
   runLabs(request: RunRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
   /** Parses only, as `runLabs` would. */
-  listLabs(request: Pick<RunRequest, 'paths' | 'stdin' | 'tags'>): Promise<readonly LabInfo[]>
+  listLabs(request: Pick<RunRequest, 'paths' | 'stdin' | 'tags' | 'note'>): Promise<readonly LabInfo[]>
   /** The folder of a run that a person names; `latest` is one. A usage error says what there is. */
   findRun(run: string): Promise<string>
   /** Answers its size in bytes. */

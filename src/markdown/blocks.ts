@@ -13,11 +13,12 @@ import type Token from 'markdown-it/lib/token.mjs'
 /** `line` and `end`: the first line, and the one behind the last; from 1. */
 export type Block = { readonly line: number; readonly end: number } & (
   | { readonly kind: 'heading'; readonly level: number; readonly text: string }
-  | { readonly kind: 'paragraph'; readonly text: string }
+  /** `tooDeep`: a line at `MAX_DEPTH`, which is kept as text whatever it holds. */
+  | { readonly kind: 'paragraph'; readonly text: string; readonly tooDeep?: true }
   | FencedCode
   /** Only indented. */
   | { readonly kind: 'code'; readonly body: readonly string[] }
-  /** A comment and the like, which hides what is in it. `closed`: false for a comment that goes on to the end of the text. */
+  /** A comment and the like, which hides what is in it. `closed`: false if it lacks its end marker. */
   | { readonly kind: 'html'; readonly text: string; readonly closed: boolean }
   | { readonly kind: 'quote'; readonly blocks: readonly Block[] }
   /** `sign`: `-`, or `2.` in a numbered list. */
@@ -40,9 +41,11 @@ export interface FencedCode {
   readonly closed: boolean
 }
 
-/** Quotes and lists inside each other; what is deeper is left out. */
-const DEEPEST = 40
+/** Levels of quotes and lists inside each other; a list and its item are two. Bounds the parser's recursion. */
+export const MAX_DEPTH = 40
 const HIDING = /^\s*<(?:[!?]|(?:pre|script|style|textarea)(?:[\s>]|$))/i
+/** CommonMark's HTML blocks 1 to 5, each with its end marker. */
+const CLOSED_HTML = /^\s*(?:<!(?=--).*-->|<\?.*>|<!\[.*\]\]>|<![a-z].*>|<\w.*<\/(?:pre|script|style|textarea)>)/is
 
 const parser = new ParserBlock()
 parser.ruler.disable('reference')
@@ -54,8 +57,17 @@ parser.ruler.at(
   },
   { alt: ['paragraph', 'reference', 'blockquote'] },
 )
+// At its own limit, `maxNesting`, markdown-it drops the rest of the text. This rule takes one line at a time in its place.
+parser.ruler.before('table', 'too_deep', (state, line) => {
+  if (state.level < MAX_DEPTH) return false
+  const token = state.push('too_deep', '', 0)
+  token.content = state.getLines(line, line + 1, state.blkIndent, false).trim()
+  token.map = [line, line + 1]
+  state.line = line + 1
+  return true
+})
 /** What the rules for blocks ask of the whole library. */
-const library = { options: { html: true, maxNesting: DEEPEST }, block: parser } as unknown as MarkdownIt
+const library = { options: { html: true, maxNesting: Number.POSITIVE_INFINITY }, block: parser } as unknown as MarkdownIt
 
 /** Lines end with a line feed alone. */
 export function readBlocks(lines: readonly string[]): readonly Block[] {
@@ -97,6 +109,8 @@ function blockOf({ token, children }: Node): Block | null {
       return { ...place, kind: 'heading', level: Number(token.tag.slice(1)), text: wordsIn(children) }
     case 'paragraph_open':
       return { ...place, kind: 'paragraph', text: wordsIn(children) }
+    case 'too_deep':
+      return { ...place, kind: 'paragraph', text: token.content, tooDeep: true }
     case 'fence': {
       const body = token.content.split('\n').slice(0, -1)
       return { ...place, kind: 'fence', mark: token.markup, info: token.info.trim(), body, closed: to - from > body.length + 1 }
@@ -104,7 +118,7 @@ function blockOf({ token, children }: Node): Block | null {
     case 'code_block':
       return { ...place, kind: 'code', body: token.content.replace(/\n+$/, '').split('\n') }
     case 'html_block':
-      return { ...place, kind: 'html', text: token.content, closed: !/^\s*<!--(?!.*-->)/s.test(token.content) }
+      return { ...place, kind: 'html', text: token.content, closed: CLOSED_HTML.test(token.content) }
     case 'blockquote_open':
       return { ...place, kind: 'quote', blocks: blocksOf(children) }
     case 'bullet_list_open':

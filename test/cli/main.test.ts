@@ -151,6 +151,7 @@ describe('run', () => {
     expect(requests).toEqual([
       {
         paths: ['labs', 'a.md'],
+        note: expect.any(Function),
         stdin: null,
         tags: ['ci', 'fast'],
         jobs: 2,

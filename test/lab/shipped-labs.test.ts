@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
-import { expect, test } from 'vitest'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join, relative } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import type { LabStep } from '../../src/lab/language/lab-types.ts'
 import { stepsOf } from '../../src/lab/play/reduce.ts'
 import { readLabs } from '../../src/lab/suites/lab-files.ts'
@@ -102,4 +103,51 @@ test('in every lesson the checks stand behind a sentence that fits into one row 
   )
   expect(rows.length).toBeGreaterThan(500)
   expect(rows.filter(({ says }) => says === '' || says.length > 76).map(({ where }) => where)).toEqual([])
+})
+
+describe('in a project of its own', () => {
+  const project = (files: Readonly<Record<string, string>>): string => {
+    const folder = mkdtempSync(join(tmpdir(), 'splitbrain-project-'))
+    const before = process.cwd()
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true })
+      writeFileSync(join(folder, name), text)
+    }
+    process.chdir(folder)
+    onTestFinished(() => {
+      process.chdir(before)
+      rmSync(folder, { recursive: true })
+    })
+    return folder
+  }
+  const block = '```lab\n> put a 1\n```\n'
+
+  test('a missing folder is missing, though the package has one of that name', () => {
+    project({})
+    for (const path of ['labs', 'labs/', './labs', 'labs/.', 'labs//', 'labs/dynamo', 'dynamo/', './dynamo', '/dynamo', 'dynamo/..'])
+      expect(() => readLabs({ paths: [path], stdin: null, tags: [] }), path).toThrow(`there is no ${path}`)
+    for (const name of ['smoke', 'smoke.md', 'labs/smoke.md', 'dynamo', 'dynamo/cap']) expect(meantPath(name)).toContain(labsFolder())
+  })
+
+  test('a lab that is missing from its labs is not taken from the package', () => {
+    project({ 'labs/mine.md': '' })
+    expect(meantPath('labs/smoke.md')).toBe('labs/smoke.md')
+  })
+
+  test('whatever looks like a lab and does not run gets a note', () => {
+    const folder = project({
+      'labs/a.md': `---\n"mode": raft\n---\n${block}\n    \`\`\`lab\n    > put b 1\n    \`\`\`\n`,
+      'labs/b.md': `---\nmdoe: raft\n---\n${block}`,
+      'labs/guide.md': `\`\`\`\`md\n${block}\`\`\`\`\n`,
+    })
+    symlinkSync('gone.md', join(folder, 'labs/c.md'))
+    const notes: string[] = []
+    const labs = readLabs({ paths: ['labs'], stdin: null, tags: [], note: (text) => notes.push(text) })
+    expect(labs.map(({ file }) => file)).toEqual(['labs/a.md'])
+    expect(notes).toEqual([
+      'labs/b.md:4: this block does not run: the file has no front matter with a mode',
+      'labs/c.md is left out: it is not a file or folder that can be read',
+      'labs/a.md:8: this block is indented by four spaces or a tab, so it is an example and does not run',
+    ])
+  })
 })

@@ -73,6 +73,7 @@ async function toRequest(context: Context, paths: readonly string[], flags: RunF
     paths,
     stdin: paths.includes('-') ? await readAll(context.stdin) : null,
     tags: flags.tag,
+    note: (text) => line(context.stderr, `note: ${text}`),
     jobs: flags.jobs,
     repeat: flags.repeat,
     untilFail: flags.untilFail === true,

@@ -7,9 +7,11 @@ import type { CheckWords, LanguageContext, ModeWords } from './context.ts'
 import { type FrontMatter, type Report, readFrontMatter } from './front-matter.ts'
 import type { BlockRole, Lab, LabBlock, LabPart, LabProblem, LabRun, LabStep } from './lab-types.ts'
 import { LATER_MODES } from './later.ts'
-import { blocksInside, type Fence, type Piece, readMarkdown, readSteps } from './markdown.ts'
+import { lostBlocks } from './lost-blocks.ts'
+import { type Fence, type Piece, readMarkdown, readSteps } from './markdown.ts'
 import { nearest } from './nearest.ts'
 import { parseLine } from './parse.ts'
+import { asSeen } from './plain-line.ts'
 import { readPrediction } from './predict.ts'
 import { type ViewName, viewIn } from './view-names.ts'
 
@@ -24,18 +26,23 @@ export type LabResult = { readonly ok: true; readonly lab: Lab } | { readonly ok
 
 const LONGEST_FILE = 2_000_000
 
+/** The key as YAML lets one write it: bare, in quotes, or in a `{…}` map. */
+const MODE_KEY = /^\s*(?:\{(?:[^,]*,)*\s*)?["']?mode["']?\s*:/i
+
 /** Does a folder run take this file: has its front matter a `mode`? */
 export function isLabText(text: string): boolean {
   const lines = splitLines(text.slice(0, LONGEST_FILE))
   const front = frontLines(lines)
   // One that is misplaced is told, not passed over.
-  return front === null ? misplacedFront(lines) !== null : /^\s*mode\s*[:：]/im.test(front.lines.join('\n'))
+  return front === null ? misplacedFront(lines) !== null : front.lines.some((line) => MODE_KEY.test(asSeen(line).normalize('NFKC')))
 }
 
 export function parseLab(text: string, file: string, context: LabContext): LabResult {
   const problems: LabProblem[] = []
+  const told = new Set<string>()
   const report: Report = (line, message, near) => {
-    if (problems.some((one) => one.line === line && one.message === message)) return
+    if (told.has(`${line} ${message}`)) return
+    told.add(`${line} ${message}`)
     problems.push(near === undefined ? { file, line, message } : { file, line, message, nearest: near })
   }
   if (text.length > LONGEST_FILE) report(1, `the file has ${text.length} characters; ${LONGEST_FILE} are the most`)
@@ -60,6 +67,7 @@ function readLab(text: string, file: string, context: LabContext, report: Report
   }
   const front = readFrontMatter(first.text, first.line, context.modes, report)
   if (front === null) return null
+  for (const { line, why, shown } of lostBlocks(text)) if (!shown) report(line, why)
   const title = front.title ?? headingOf(pieces) ?? file
   const runs = front.runs.map((run) => readRun(run, front, title, pieces, context, report))
   if (!runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab'))) report(first.line, 'a lab needs a ```lab block with commands')
@@ -87,12 +95,10 @@ function readRun(
   let heading = title
   for (const piece of pieces) {
     if (piece.kind === 'heading') heading = piece.text
-    if (piece.kind === 'prose') for (const { line, why } of piece.lost ?? []) report(line, why)
     if (piece.kind === 'heading' || piece.kind === 'prose') parts.push(piece)
     if (piece.kind !== 'fence') continue
     const word = piece.info.split(/\s+/)[0]
     if ((word === 'lab' || word === 'predict') && !piece.closed) report(piece.line, `this ${word} block is never closed`)
-    reportLostBlocks(piece, report)
     if (word !== 'predict' && word !== 'lab') parts.push(codeOf(piece))
     if (word === 'predict') parts.push(readPrediction(piece, heading, report, exercise))
     if (word === 'lab') {
@@ -110,15 +116,6 @@ function readRun(
     given: run.given,
     parts,
   }
-}
-
-/** A slip of the hand must not take a block out of the lab: one called `Lab`, and one that a block above it has swallowed. */
-function reportLostBlocks(fence: Fence, report: Report): void {
-  const { info, line } = fence
-  const word = info.split(/\s+/)[0] ?? ''
-  const meant = word.toLowerCase()
-  if (word !== meant && (meant === 'lab' || meant === 'predict')) report(line, `a block is called ${meant}, not ${word}`)
-  for (const inner of blocksInside(fence)) report(inner, `this block begins inside the one of line ${line}, which is not closed before it`)
 }
 
 /** A block that is no part of the experiment belongs to the prose around it. */

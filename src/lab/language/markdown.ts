@@ -14,16 +14,10 @@ export interface Fence {
   readonly closed: boolean
 }
 
-/** Something that hides a block which its author may have meant. */
-export interface Lost {
-  readonly line: number
-  readonly why: string
-}
-
 export type Piece =
   | { readonly kind: 'front'; readonly text: string; readonly line: number; readonly closed: boolean }
   | { readonly kind: 'heading'; readonly level: number; readonly text: string; readonly line: number }
-  | { readonly kind: 'prose'; readonly text: string; readonly line: number; readonly lost?: readonly Lost[] }
+  | { readonly kind: 'prose'; readonly text: string; readonly line: number }
   | Fence
 
 export function readMarkdown(text: string): Piece[] {
@@ -36,10 +30,14 @@ export function readMarkdown(text: string): Piece[] {
   return [...first, ...pieces.done()]
 }
 
+export function isLabFence(piece: Piece): piece is Fence {
+  return piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info)
+}
+
 /** The first command or answer with letters beyond ASCII, or null: anywhere else a wrong letter changes nothing that runs. */
 export function uncertainLine(text: string): number | null {
   for (const piece of readMarkdown(text)) {
-    if (piece.kind !== 'fence' || !/^lab(?:\s|$)/i.test(piece.info)) continue
+    if (!isLabFence(piece)) continue
     const at = piece.body.findIndex((line) => /[^\x00-\x7f]/.test(line) && !/^\s*>\s*#/.test(line))
     if (at >= 0) return piece.bodyLine + at
   }
@@ -51,7 +49,6 @@ class Pieces {
   readonly #lines: readonly string[]
   readonly #offset: number
   readonly #pieces: Piece[] = []
-  #lost: Lost[] = []
   /** The first line that is in no piece yet, from 0. */
   #at: number
 
@@ -65,9 +62,6 @@ class Pieces {
   take(blocks: readonly Block[], inside: boolean): void {
     for (const block of blocks) {
       const line = block.line + this.#offset
-      if (block.kind === 'html' && !block.closed)
-        this.#lost.push({ line, why: 'this comment is never closed with -->, so the rest of the file is part of it' })
-      if (block.kind === 'paragraph') this.#lost.push(...lostIn(block.text, line))
       if (block.kind === 'quote') this.take(block.blocks, true)
       else if (block.kind === 'list') for (const item of block.items) this.take(item.blocks, true)
       else if (block.kind === 'heading' && !inside)
@@ -93,19 +87,8 @@ class Pieces {
   #prose(end: number): void {
     const lines = this.#lines.slice(this.#at, end)
     const first = lines.findIndex((line) => line.trim() !== '')
-    const lost = this.#lost.length === 0 ? {} : { lost: this.#lost }
-    if (first >= 0) this.#pieces.push({ kind: 'prose', text: lines.join('\n').trim(), line: this.#at + 1, ...lost })
-    this.#lost = []
+    if (first >= 0) this.#pieces.push({ kind: 'prose', text: lines.join('\n').trim(), line: this.#at + 1 })
   }
-}
-
-/** A fence that stands further in than the words above it is a part of them. */
-function lostIn(text: string, line: number): readonly Lost[] {
-  const why =
-    'this block stands too far in, so it is read as a part of the text above it; put an empty line before it and begin it at the margin'
-  return text
-    .split('\n')
-    .flatMap((one, at) => (meansLab(/^\s*(?:`{3,}|~{3,})\s*([^`]*)$/.exec(one)?.[1] ?? '') ? [{ line: line + at, why }] : []))
 }
 
 /** A slip of the hand, `Lab`, is told by who reads the block. */

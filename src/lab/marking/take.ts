@@ -1,8 +1,10 @@
 /** From a student's text to a lab that runs, with the reason for each block that cannot be taken. */
+
 import { nodeIds } from '../../machine/ids.ts'
 import { lookCommands } from '../language/commands/look.ts'
 import { parseLab } from '../language/lab-file.ts'
 import { describeLabProblem, type Lab, type LabBlock } from '../language/lab-types.ts'
+import { lostBlocks } from '../language/lost-blocks.ts'
 import { blocksInside, type Fence, readMarkdown, readSteps } from '../language/markdown.ts'
 import { nearest } from '../language/nearest.ts'
 import { parseLine } from '../language/parse.ts'
@@ -34,7 +36,8 @@ interface Objection {
 /** A block that cannot be taken stays empty, and the others still count; each round refuses one more at least, so it ends. */
 export function takeBlocks(key: Key, file: string, text: string): Taken {
   const own = todoFences(text)
-  const elsewhere = own.length === 0 ? commandsElsewhere(text) : ''
+  const [lost] = lostBlocks(text)
+  const elsewhere = lost !== undefined ? `; line ${lost.line}: ${lost.why}` : own.length === 0 ? commandsElsewhere(text) : ''
   const bodies = new Map<string, ExerciseFence>()
   const refused = new Map<string, string>()
   const refuse = (name: string, why: string): void => {

@@ -6,7 +6,8 @@ import { modes } from '../../modes/registry.ts'
 import { BadText, SAVE_AS_UTF8 } from '../../util/text-decoding.ts'
 import { isLabText, type LabContext, parseLab } from '../language/lab-file.ts'
 import { describeLabProblem, type Lab as LabText } from '../language/lab-types.ts'
-import { uncertainLine } from '../language/markdown.ts'
+import { lostBlocks } from '../language/lost-blocks.ts'
+import { isLabFence, readMarkdown, uncertainLine } from '../language/markdown.ts'
 import { nearest } from '../language/nearest.ts'
 import { UsageError } from '../usage-error.ts'
 import { isFileOrFolder, markdownBelow } from './markdown-below.ts'
@@ -26,6 +27,8 @@ export interface LabSelection {
   readonly stdin: string | null
   /** Only labs with one of these tags; none: all. */
   readonly tags: readonly string[]
+  /** Hears of each block and file that looks like a lab and does not run, though nothing is wrong with it. */
+  readonly note?: (text: string) => void
 }
 
 export const labContext: LabContext = { modes: [...modes.values()], checkers: [...checkers.values()] }
@@ -34,7 +37,7 @@ export const labContext: LabContext = { modes: [...modes.values()], checkers: [.
 export function readLabs(selection: LabSelection): readonly LabSource[] {
   const problems: string[] = []
   const sources: LabSource[] = []
-  for (const { file, text, foreign } of selection.paths.flatMap((path) => textsAt(path, selection.stdin))) {
+  for (const { file, text, foreign } of selection.paths.flatMap((path) => textsAt(path, selection))) {
     const parsed = parseLab(text, file, labContext)
     const unsure = foreign ? uncertainLine(text) : null
     if (unsure !== null)
@@ -47,6 +50,8 @@ export function readLabs(selection: LabSelection): readonly LabSource[] {
   if (problems.length > 0) throw new UsageError(problems.join('\n'))
   const chosen = sources.filter(({ lab }) => selection.tags.length === 0 || lab.tags.some((tag) => selection.tags.includes(tag)))
   if (chosen.length === 0) throw new UsageError(noneChosen(selection, sources))
+  const { note } = selection
+  if (note !== undefined) for (const { file, text } of chosen) for (const { line, why } of lostBlocks(text)) note(`${file}:${line}: ${why}`)
   return chosen
 }
 
@@ -61,7 +66,7 @@ interface LabFile extends TextFile {
   readonly file: string
 }
 
-function textsAt(named: string, stdin: string | null): readonly LabFile[] {
+function textsAt(named: string, { stdin, note }: LabSelection): readonly LabFile[] {
   if (named === '-') return [{ file: '-', text: stdin ?? '', foreign: false }]
   // A shell makes it of a variable that nobody set. Else it would stand for every lab of the package.
   if (named === '') throw new UsageError('a path is empty; which lab?')
@@ -69,10 +74,7 @@ function textsAt(named: string, stdin: string | null): readonly LabFile[] {
   try {
     if (!statSync(path).isDirectory()) return labFileAt(path, 'refuse')
     accessSync(path, constants.R_OK)
-    return markdownBelow(path)
-      .filter((file) => isFileOrFolder(file) === 'file')
-      .flatMap((file) => labFileAt(file, 'skip'))
-      .filter(({ text }) => isLabText(text))
+    return markdownBelow(path).flatMap((file) => labInFolder(file, note))
   } catch (error) {
     if (error instanceof UsageError) throw error
     const { code } = error as NodeJS.ErrnoException
@@ -89,6 +91,20 @@ function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] 
     if (error.kind === 'binary' && binary === 'skip') return []
     throw new UsageError(error.in(shown(path)))
   }
+}
+
+/** A folder may hold other Markdown, which is passed over. Whatever may have been meant as a lab gets a note. */
+function labInFolder(path: string, note: LabSelection['note']): readonly LabFile[] {
+  const file = shown(path)
+  if (isFileOrFolder(path) !== 'file') {
+    note?.(`${file} is left out: it is not a file or folder that can be read`)
+    return []
+  }
+  const read = readTextFile(path)
+  if (isLabText(read.text)) return [{ file, ...read }]
+  const block = readMarkdown(read.text).find(isLabFence)
+  if (block !== undefined) note?.(`${file}:${block.line}: this block does not run: the file has no front matter with a mode`)
+  return []
 }
 
 /** As people write it: short, from where they are. */
