@@ -71,6 +71,7 @@ export class Cluster extends SeenCluster {
       start,
       prefix,
       founders,
+      nodes: () => this.roster.ids('node'),
       watchdog: this.#watchdog,
       addresses: this.#addresses,
       givingWay: this.#givingWay,
@@ -121,7 +122,7 @@ export class Cluster extends SeenCluster {
       await this.#dismiss(member)
       throw error
     }
-    await this.#contacts.spread()
+    await this.#announce()
   }
 
   /** Kills a node and forgets it, all but its folder. Rejects with RangeError for one that is not there, and for the last. */
@@ -284,7 +285,13 @@ export class Cluster extends SeenCluster {
       this.#addresses.forget(member.id)
     })
     this.#introduce()
-    await this.#contacts.spread()
+    await this.#announce()
+  }
+
+  /** After a node came or went. Resolves when the live processes know. */
+  #announce(): Promise<void> {
+    for (const member of this.roster.all) this.#launcher.tellNodes(member)
+    return this.#contacts.spread()
   }
 
   async #end(member: Member): Promise<void> {

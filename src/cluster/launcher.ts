@@ -4,6 +4,7 @@ import { NodeDidNotStart } from '../host/failure.ts'
 import type { NodeConfig } from '../host/ipc.ts'
 import type { EndpointId, MachineEvent } from '../machine/contract.ts'
 import { seedOfLife } from '../machine/random.ts'
+import { kindOf } from '../modes/kind-of.ts'
 import type { Mode, Settings } from '../modes/mode.ts'
 import type { AddressBook } from './address-book.ts'
 import { isDiskGone } from './disk-faults.ts'
@@ -22,6 +23,8 @@ export interface LauncherOptions {
   readonly prefix: readonly string[]
   /** The first nodes. */
   readonly founders: readonly EndpointId[]
+  /** The nodes that the cluster has now. */
+  nodes(): readonly EndpointId[]
   readonly watchdog: Watchdog
   readonly addresses: AddressBook
   readonly givingWay: GivingWay
@@ -104,6 +107,16 @@ export class Launcher {
     life.post({ type: 'clock', clock: member.clock })
     life.post({ type: 'disk', disk: member.disk })
     if (this.#watchedKey !== null) life.post({ type: 'watch-key', key: this.#watchedKey })
+    this.tellNodes(member)
+  }
+
+  /** Tells a helper that follows the nodes which ones there are now. */
+  tellNodes(member: Member): void {
+    if (this.#followsNodes(member)) member.life?.post({ type: 'control', control: { type: 'nodes', nodes: this.#house.nodes() } })
+  }
+
+  #followsNodes({ id }: Member): boolean {
+    return kindOf(this.#house.options.mode, id)?.followsNodes === true
   }
 
   #relay({ id: node }: Member, life: NodeProcess, event: MachineEvent): void {
@@ -116,11 +129,12 @@ export class Launcher {
   #config(member: Member): NodeConfig {
     const { mode, seed, sync, runId, bug = 'none', bugNodes } = this.#house.options
     const { founders } = this.#house
+    const first = member.joined ? founders.filter((id) => id !== member.id) : founders
     return {
       mode: mode.name,
       id: member.id,
       role: member.role,
-      members: member.joined ? founders.filter((id) => id !== member.id) : founders,
+      members: this.#followsNodes(member) ? this.#house.nodes() : first,
       settings: this.#settings,
       bug: bugNodes === undefined || bugNodes.includes(member.id) ? bug : 'none',
       runId,

@@ -98,7 +98,7 @@ export type Control =
   | { readonly type: 'invoke'; readonly operation: Operation }
   /** To a client machine: the nodes it may ask now (its own side of a partition); null means all. */
   | { readonly type: 'reach'; readonly nodes: readonly EndpointId[] | null }
-  /** To a client machine: the nodes that run now. Some may have come after it was made, or may belong to no cluster yet. */
+  /** To a client machine, or a helper that follows the nodes: the nodes that run now. Some may have come after it was made, or may belong to no cluster yet. */
   | { readonly type: 'nodes'; readonly nodes: readonly EndpointId[] }
   /** To a client machine: nobody waits any more; what is under way ends now with what is known of it. One that cannot say ignores it. */
   | { readonly type: 'give-up' }

@@ -90,6 +90,8 @@ export interface HelperKind {
   readonly inPath?: true
   /** There may be several, and clients go to another one when one is silent. Left out of one without a disk: it is in no simulated fault. */
   readonly several?: true
+  /** It starts with the nodes that the cluster has now, not the first ones, and gets the control `nodes` when they change. */
+  readonly followsNodes?: true
 }
 
 export interface HelperRoleOptions {

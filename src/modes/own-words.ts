@@ -98,6 +98,10 @@ export interface ClusterCommandSpec {
   readonly alias?: { readonly command: string; readonly like: RegExp }
   /** What it takes in the place of a node, for people who leave it out: `a part like p7`, `a group like g2`. One or two words. */
   readonly words?: readonly string[]
+  /** Why these words can never be right, whatever state the cluster is in; null if they can. Nobody is asked then. */
+  refuse?(words: readonly string[]): string | null
+  /** Servers that must be started first, given those that the cluster has: `n7 n8 n9` for `add g3`. */
+  newServers?(first: string, nodes: readonly EndpointId[], settings: Settings): readonly EndpointId[]
   /** What is said when it is done: `n2 is the primary`. */
   done(first: string, second: string): string
 }

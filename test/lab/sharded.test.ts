@@ -18,9 +18,8 @@ it('what cannot be is refused in one line, and changes nothing', async () => {
   await must('expect moving(v0) = 0 within 60s')
   const before = await say('shards')
   expect(await say('move p7 g9')).toBe('fail refused: there is no group g9; the groups are g1 g2')
-  expect(await say('add g3')).toBe(
-    'fail refused: there is no group g3; the groups are g1 g2; for servers that make one group more, type: reset nodes=9',
-  )
+  expect(await say('add g9')).toBe('fail refused: there is no group g9; the groups are g1 g2; to start the next one, type: add g3')
+  expect(await say('split p0 ""')).toBe('fail refused: split P AT needs the first key or place of the new part, not an empty text')
   expect(await say('move p99 g2')).toBe('fail refused: there is no part p99; shards shows all parts')
   expect(await say('split p7 zz')).toBe('fail refused: zz is no place: with placement=slots a place is a number like 07')
   expect(await say('merge p7 p9')).toBe('fail refused: p7 and p9 are not neighbours')

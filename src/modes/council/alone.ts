@@ -55,6 +55,7 @@ export class Alone implements Machine, Keeper {
         return
       case 'control':
         if (input.control.type === 'set') this.#decider.set(input.control.name, input.control.value)
+        if (input.control.type === 'nodes') this.#decider.meet?.(input.control.nodes)
         return
       case 'tick':
         return

@@ -28,6 +28,8 @@ export interface Decider {
   /** While another one decides: what is known from what was kept last. */
   standby(kept: string | null): unknown
   set(name: string, value: string): void
+  /** The nodes of the cluster have changed (`HelperKind.followsNodes`). */
+  meet?(nodes: readonly EndpointId[]): void
 }
 
 export type MakeDecider = (keeper: Keeper) => Decider

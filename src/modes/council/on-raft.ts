@@ -127,6 +127,7 @@ export class OnRaft implements Machine, Keeper {
     }
     if (input.kind === 'control') {
       if (input.control.type === 'set') this.#decider.set(input.control.name, input.control.value)
+      if (input.control.type === 'nodes') this.#decider.meet?.(input.control.nodes)
       return true
     }
     this.#nodeInputs.push(input.kind === 'start' ? this.#startOf(input) : input)

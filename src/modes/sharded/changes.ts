@@ -1,7 +1,7 @@
 /** What people may ask of the map, why some of it cannot be, and what it comes to. Nothing here is sent or kept. */
 import type { Kept, Move, Reshape } from './kept.ts'
 import type { Change } from './messages.ts'
-import { assign, holds, isDirectory, type Placement, placeNamed } from './placement.ts'
+import { assign, holds, isDirectory, type Placement, partsOf, placeNamed } from './placement.ts'
 import type { PlacedPart } from './shard-map.ts'
 
 /** What the controller goes by: `all`, the groups that there are, with keys or without. */
@@ -15,13 +15,13 @@ export interface Terms {
 type Asked = Pick<Change, 'f' | 'key' | 'value'>
 
 /** Null: it can be done. */
-export function whyNot({ map }: Kept, { f, key, value = '' }: Asked, { placement, all, replicas }: Terms): string | null {
+export function whyNot({ map }: Kept, { f, key, value = '' }: Asked, { placement, all }: Terms): string | null {
   const { groups, parts } = map
   const noGroup = (name: string): string | null =>
     all.includes(name) ? null : `there is no group ${name}; the groups are ${all.join(' ')}`
   if (f === 'grow') {
     const why = noGroup(key)
-    return why === null ? null : `${why}; for servers that make one group more, type: reset nodes=${(all.length + 1) * replicas}`
+    return why === null ? null : `${why}; to start the next one, type: add g${all.length + 1}`
   }
   if (f === 'drain') return noGroup(key) ?? (groups.length === 1 && groups.includes(key) ? `${key} is the last group with keys` : null)
   const part = parts.find(({ id }) => id === key)
@@ -46,7 +46,9 @@ function whyNoSplit(part: PlacedPart, at: string, placement: Placement): string 
   if (isDirectory(placement)) return `${part.id} is a single key, and a key cannot be cut`
   const place = placeNamed(at, placement)
   if (place === null) return `${at} is no place: with placement=${placement} a place is a number like 07`
-  return holds(part, place) && place !== part.from ? null : `${part.id} does not have ${place} inside`
+  // A slot is the unit of a hash placement: a cut before the first one or behind the last would make a part without keys.
+  const isBoundary = placement === 'range' || partsOf(placement).some(({ from }) => from === place)
+  return isBoundary && holds(part, place) && place !== part.from ? null : `${part.id} does not have ${place} inside`
 }
 
 function whyNoMerge(part: PlacedPart, id: string, parts: readonly PlacedPart[], placement: Placement): string | null {

@@ -17,7 +17,7 @@ import { withRows } from './directory.ts'
 import { ORDERS, parseTold, type ToController } from './messages.ts'
 import { isDirectory, placeOf } from './placement.ts'
 import { readOptions, type ShardOptions } from './settings.ts'
-import { groupOf, groupsOf, NO_MAP, partAt, type ShardMap } from './shard-map.ts'
+import { groupOf, groupsOf, NO_MAP, partAt, type ShardMap, serversOf } from './shard-map.ts'
 
 /** One that is asked for the map, or to do something, is asked again after this. */
 const AGAIN_US = 100 * MS
@@ -184,7 +184,7 @@ export class ShardClient extends DisklessMachine {
   #clientOf(group: string): SubClient {
     const known = this.#clients.get(group)
     if (known !== undefined) return known
-    const nodes = this.#groups.get(group) ?? []
+    const nodes = serversOf(group, this.#options.replicas)
     const client = new SubClient(new RaftClient({ id: this.#id, nodes, settings: this.#settings, random: this.#random }), this.#life)
     if (this.#reach !== null) client.reach(this.#reach)
     this.#clients.set(group, client)

@@ -1,11 +1,13 @@
 /** Commands of sharded mode: those that look at the map, and those that change it. */
-import type { ClusterCommandSpec, ClusterPort, ModeAnswer, ModeCommandSpec } from '../mode.ts'
+import type { EndpointId } from '../../machine/contract.ts'
+import { name as isName } from '../led/shapes.ts'
+import type { ClusterCommandSpec, ClusterPort, ModeAnswer, ModeCommandSpec, Settings } from '../mode.ts'
 import type { ControllerStatus } from './controller.ts'
 import { controllerIds } from './controller-ids.ts'
 import { isDirectory, placeOf } from './placement.ts'
 import { whyNoMap } from './recovery.ts'
 import { readOptions } from './settings.ts'
-import { partAt } from './shard-map.ts'
+import { groupsOf, partAt, serversOf } from './shard-map.ts'
 import { readController } from './view.ts'
 
 /** Of several, the one that knows the newest map; null if none answers. */
@@ -81,7 +83,22 @@ export const commands: readonly ModeCommandSpec[] = [
   },
 ]
 
-export const clusterCommands: readonly ClusterCommandSpec[] = [
+/** Groups are numbered without gaps, so only the next one is started. A group that a killed lab left incomplete gets its missing servers. */
+function missingServers(group: string, nodes: readonly EndpointId[], settings: Settings): readonly EndpointId[] {
+  const { replicas } = readOptions(settings)
+  const groups = [...groupsOf(nodes, replicas).keys()]
+  const isPossible = groups.includes(group) || group === `g${groups.length + 1}`
+  return isPossible ? serversOf(group, replicas).filter((id) => !nodes.includes(id)) : []
+}
+
+/** The controller ignores a message with an empty or overlong word as junk, so its client would wait for the timeout. */
+function whyUnsendable({ usage, words: wanted = [] }: ClusterCommandSpec, words: readonly string[]): string | null {
+  const at = words.findIndex((word) => !isName(word))
+  if (at === -1) return null
+  return `${usage[0]} needs ${wanted[at]}, not ${words[at] === '' ? 'an empty text' : 'a text of more than 128 characters'}`
+}
+
+const ORDERS: readonly ClusterCommandSpec[] = [
   {
     name: 'move',
     words: ['a part like p7', 'a group like g2'],
@@ -95,8 +112,9 @@ export const clusterCommands: readonly ClusterCommandSpec[] = [
     alias: { command: 'add', like: /^g[1-9]\d*$/ },
     words: ['a group like g3'],
     usage: ['grow G'],
-    help: 'a group that has no keys yet gets its share',
+    help: 'a group that has no keys yet gets its share; the servers of a new group are started',
     examples: ['grow g3'],
+    newServers: missingServers,
     done: (group) => `${group} has its share`,
   },
   {
@@ -124,3 +142,8 @@ export const clusterCommands: readonly ClusterCommandSpec[] = [
     done: (one, other) => `${one} and ${other} are one part`,
   },
 ]
+
+export const clusterCommands: readonly ClusterCommandSpec[] = ORDERS.map((spec) => ({
+  ...spec,
+  refuse: (words) => whyUnsendable(spec, words),
+}))

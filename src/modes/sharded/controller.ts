@@ -16,7 +16,7 @@ import { Orders } from './orders.ts'
 import { isDirectory } from './placement.ts'
 import { isFromBefore, Recovery, whyNoMap } from './recovery.ts'
 import { readOptions, type ShardOptions } from './settings.ts'
-import { firstMap, groupOf, groupsOf, partAt, type ShardMap } from './shard-map.ts'
+import { firstMap, groupOf, groupsOf, partAt, type ShardMap, serversOf } from './shard-map.ts'
 
 export interface ControllerStatus {
   readonly role: 'controller' | 'standby'
@@ -40,7 +40,7 @@ const MOST_NEW = 40
 
 export class ShardController implements Decider {
   readonly #options: ShardOptions
-  readonly #terms: Terms
+  #terms: Terms
   readonly #orders: Orders
   readonly #moving: Moving
   readonly #keeper: Keeper
@@ -59,7 +59,7 @@ export class ShardController implements Decider {
   constructor({ id, nodes, settings, random, bug }: Omit<HelperRoleOptions, 'helpers'>, keeper: Keeper) {
     this.#options = readOptions(settings)
     const { placement, replicas } = this.#options
-    const groups = groupsOf(nodes, replicas)
+    const groups = new Map([...groupsOf(nodes, replicas).keys()].map((group) => [group, serversOf(group, replicas)]))
     this.#terms = { placement, all: [...groups.keys()], replicas }
     this.#keeper = keeper
     this.#random = random
@@ -82,6 +82,8 @@ export class ShardController implements Decider {
   begin(kept: string | null, forgot: boolean): void {
     this.#kept = readKept(kept)
     this.#orders.forget()
+    // A standby may take over a map with a new group before it is told of that group's servers.
+    this.#reach(this.#kept.map.groups)
     this.#waiting.clear()
     this.#moving.forget()
     this.#isOpening = false
@@ -117,6 +119,15 @@ export class ShardController implements Decider {
   }
 
   set(): void {}
+
+  meet(nodes: readonly EndpointId[]): void {
+    this.#terms = { ...this.#terms, all: [...groupsOf(nodes, this.#options.replicas).keys()] }
+    this.#reach(this.#terms.all)
+  }
+
+  #reach(groups: readonly string[]): void {
+    for (const group of groups) this.#orders.meet(group, serversOf(group, this.#options.replicas))
+  }
 
   // -- what it hears
 

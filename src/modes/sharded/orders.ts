@@ -29,8 +29,9 @@ interface OrdersOptions {
 }
 
 export class Orders {
-  #clients: ReadonlyMap<string, SubClient>
-  readonly #newClients: () => ReadonlyMap<string, SubClient>
+  #groups: OrdersOptions['groups']
+  #clients: Map<string, SubClient>
+  readonly #newClient: (nodes: readonly EndpointId[]) => SubClient
   readonly #send: OrdersOptions['send']
   /** By operation. */
   readonly #steps = new Map<number, Step>()
@@ -38,10 +39,21 @@ export class Orders {
 
   constructor({ id, groups, settings: given, random, send }: OrdersOptions) {
     const settings = { ...given, ...ALWAYS_ONCE }
-    const clientOf = (nodes: readonly EndpointId[]): SubClient => new SubClient(new RaftClient({ id, nodes, settings, random }), 1)
-    this.#newClients = () => new Map([...groups].map(([group, nodes]) => [group, clientOf(nodes)]))
+    this.#newClient = (nodes) => new SubClient(new RaftClient({ id, nodes, settings, random }), 1)
+    this.#groups = groups
     this.#clients = this.#newClients()
     this.#send = send
+  }
+
+  #newClients(): Map<string, SubClient> {
+    return new Map([...this.#groups].map(([group, nodes]) => [group, this.#newClient(nodes)]))
+  }
+
+  /** Makes a group reachable that was added after the controller started. */
+  meet(group: string, nodes: readonly EndpointId[]): void {
+    if (this.#groups.has(group)) return
+    this.#groups = new Map([...this.#groups, [group, nodes]])
+    this.#clients.set(group, this.#newClient(nodes))
   }
 
   get deadlineUs(): number {

@@ -47,6 +47,12 @@ export function groupOf(node: EndpointId, replicas: number): string {
   return `g${Math.floor((Number(node.slice(1)) - 1) / replicas) + 1}`
 }
 
+/** The servers of a group follow from its name, so nobody has to be told those of a group that was added later. */
+export function serversOf(group: string, replicas: number): readonly EndpointId[] {
+  const before = (Number(group.slice(1)) - 1) * replicas
+  return Array.from({ length: replicas }, (_, i) => `n${before + i + 1}`)
+}
+
 export function isShardMap(value: unknown): value is ShardMap {
   const { version, groups, parts } = (value ?? {}) as Partial<Record<keyof ShardMap, unknown>>
   const part = (one: unknown): boolean => {

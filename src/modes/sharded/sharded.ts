@@ -16,7 +16,7 @@ import { glossary } from './glossary.ts'
 import { ORDERS } from './messages.ts'
 import { OwnedParts } from './owned-parts.ts'
 import { readOptions, settings } from './settings.ts'
-import { groupOf, groupsOf } from './shard-map.ts'
+import { groupOf, groupsOf, serversOf } from './shard-map.ts'
 import { TableClient } from './tables/client.ts'
 import { FragmentReader } from './tables/fragment-reader.ts'
 import { whyNoTables } from './tables/known.ts'
@@ -47,7 +47,7 @@ export const sharded: Mode = {
   operations: ['get', ...operationsOf('keys'), ...dataCommands.map(({ name }) => name), ...ORDERS],
   unsupported: {
     leader: 'each group here has its own; type nodes to see them, then name one, such as n1',
-    join: 'the servers of a group are fixed; start with more --nodes, and add a group',
+    join: 'the servers of a group are fixed; add g3 starts the servers of one more group',
     leave: 'the servers of a group are fixed; drain takes the keys from a group',
   },
   clusterCommands,
@@ -57,14 +57,13 @@ export const sharded: Mode = {
   remembers: (status) => readStatus(status)?.lostDisk === false || (readController(status)?.version ?? 0) > 0,
   createNode: (options) => {
     const { replicas, placement } = readOptions(options.settings)
-    const group = groupOf(options.id, replicas)
-    const members = options.members.filter((id) => groupOf(id, replicas) === group)
+    const members = serversOf(groupOf(options.id, replicas), replicas)
     const ownBug = bugs.some(({ name }) => name === options.bug)
     const given = { ...options, members, bug: ownBug ? 'none' : options.bug }
     return new RaftNode(given, (keys) => new FragmentReader(new OwnedParts(keys, placement, options.bug), keys))
   },
   createClient: (options) => new TableClient(options),
-  helperKinds: [{ letter: 'v', name: 'controller', disk: true }],
+  helperKinds: [{ letter: 'v', name: 'controller', disk: true, followsNodes: true }],
   helpers: controllerIds,
   groups: (nodes, given) => groupsOf(nodes, readOptions(given).replicas),
   createHelper: (options) => {

@@ -1,0 +1,34 @@
+/** Orders of sharded mode that are refused before a server is started or asked. */
+import { expect, test } from 'vitest'
+import { executeClusterCommand } from '../../src/lab/execute/cluster-command.ts'
+import { Turns } from '../../src/lab/run/turns.ts'
+import type { Scope } from '../../src/lab/scope.ts'
+import { nodeIds } from '../../src/machine/ids.ts'
+import { sharded } from '../../src/modes/sharded/sharded.ts'
+
+/** The cluster has no processes and no clients, so a command that gets past its guards throws. */
+function order(nodes: number, word: string, ...about: string[]): Promise<unknown> {
+  const run = { mode: sharded, settings: {}, turns: new Turns(), cluster: { ids: nodeIds(nodes) } }
+  return executeClusterCommand({ run } as unknown as Scope, { name: 'mode-cluster', word, about, options: {} })
+}
+
+test.each([
+  ['split', 'p0', ''],
+  ['split', 'p0', 'k'.repeat(129)],
+  ['move', '', 'g1'],
+  ['merge', 'p0', ''],
+  ['drain', ''],
+  ['grow', 'g'.repeat(129)],
+])('%s with a word that the controller would ignore is refused', async (word, ...about) => {
+  expect(await order(6, word, ...about)).toMatchObject({ status: 'fail', code: 'refused' })
+})
+
+test('a group beyond the limit of servers is not started', async () => {
+  await expect(order(126, 'grow', 'g43')).rejects.toThrow('that would make 129 servers, and a cluster can have 128')
+})
+
+test('only the next group, or an incomplete one, needs new servers', () => {
+  const grow = sharded.clusterCommands?.find(({ name }) => name === 'grow')
+  const needed = (group: string, nodes: number): string | undefined => grow?.newServers?.(group, nodeIds(nodes), {}).join(' ')
+  expect([needed('g2', 6), needed('g3', 6), needed('g4', 6), needed('g0', 6), needed('g3', 7)]).toEqual(['', 'n7 n8 n9', '', '', 'n8 n9'])
+})
