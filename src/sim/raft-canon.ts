@@ -21,6 +21,7 @@ export class RaftCanon {
   readonly #led = new Map<number, number[]>()
   readonly #committed: (ModelEntry & { readonly inTerm: number })[] = []
   #configurations = 0
+  #newestTerm = 0
   /** Who voted for whom: `voter/term`. Only votes that left count, and a leader's own. */
   readonly #votes = new Map<string, EndpointId>()
 
@@ -55,6 +56,11 @@ export class RaftCanon {
     return this.#snapshots.size
   }
 
+  /** The highest term that had a leader. */
+  get newestTerm(): number {
+    return this.#newestTerm
+  }
+
   get terms(): number {
     return this.#leaders.size
   }
@@ -65,6 +71,7 @@ export class RaftCanon {
     const known = this.#leaders.get(term)
     if (known === undefined) {
       this.#leaders.set(term, name)
+      this.#newestTerm = Math.max(this.#newestTerm, term)
       this.votes(voter, term, node)
       return true
     }
@@ -78,7 +85,7 @@ export class RaftCanon {
 
   /** Lease reads (dissertation §6.4.1): who answers without asking the others must be the newest leader, in true time. */
   readsAlone(node: EndpointId, term: number): void {
-    const newest = Math.max(...this.#leaders.keys())
+    const newest = this.#newestTerm
     if (newest > term) {
       throw new Violation(
         'lease',

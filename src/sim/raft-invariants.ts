@@ -4,21 +4,33 @@
  * what of them is synced; a node's own word is only compared with that.
  */
 import type { EndpointId, Input, Stream } from '../machine/contract.ts'
+import { reached } from '../machine/situations.ts'
+import type { DecodedEntry } from '../modes/raft/entry.ts'
 import { promoted, without } from '../modes/raft/member-changes.ts'
 import type { Membership } from '../modes/raft/membership.ts'
 import type { RaftMessage } from '../modes/raft/messages.ts'
+import { situations } from '../modes/raft/situations.ts'
 import { type Monitor, type NodeStep, type NodeTruth, Violation } from './monitor.ts'
+import { AnswerRules } from './raft-answers.ts'
 import { RaftCanon } from './raft-canon.ts'
 import { LogModel, readRecord } from './raft-log-model.ts'
 import { MemberRules } from './raft-members.ts'
+import { ReadRules } from './raft-reads.ts'
 import { RaftRecords } from './raft-records.ts'
 import { unsettled } from './raft-settled.ts'
 import { type RaftStatus, raftRow, readRaftStatus } from './raft-status.ts'
+import { heardIn, ledThroughout, type RaftStep, saidIn } from './raft-step.ts'
+import { VoteRules } from './raft-votes.ts'
 
 /** One node as watched from outside. */
 interface Watched {
   readonly id: EndpointId
   readonly records: RaftRecords
+  readonly votes: VoteRules
+  readonly reads: ReadRules
+  readonly answers: AnswerRules
+  /** The last entries of the snapshots of which a leader has sent it a chunk in this life. */
+  readonly offered: Set<number>
   life: number
   /**
    * Set while it does not count because it lost its disk: what it held synced until then. What it acknowledged before was true, and
@@ -38,6 +50,8 @@ export class RaftMonitor implements Monitor {
   readonly #rules: MemberRules
   /** Somebody asked that these leave, and not that they join since. */
   readonly #leaving = new Set<EndpointId>()
+  /** By term: the transfer that its leader began last. */
+  readonly #transfers = new Map<number, { readonly to: EndpointId; readonly isAbandoned: boolean }>()
   /** Snapshots that followers took from a leader. */
   #installed = 0
 
@@ -46,7 +60,9 @@ export class RaftMonitor implements Monitor {
     this.#rules = new MemberRules(founders)
     this.#nodes = new Map(
       [...founders, ...spares].map((id) => {
-        return [id, { id, records: new RaftRecords(id, this.#canon.upTo), life: 0, beforeLoss: null, disks: 1, status: null }]
+        const rules = { votes: new VoteRules(), reads: new ReadRules(this.#canon), answers: new AnswerRules(this.#rules) }
+        const records = new RaftRecords(id, this.#canon.upTo)
+        return [id, { id, records, ...rules, offered: new Set<number>(), life: 0, beforeLoss: null, disks: 1, status: null }]
       }),
     )
   }
@@ -58,25 +74,27 @@ export class RaftMonitor implements Monitor {
 
   stepped({ node: id, input, output, status }: NodeStep): void {
     const node = this.#watched(id)
-    for (const one of input.inputs) {
-      if (one.kind === 'start') this.#starts(node, one)
-      if (one.kind === 'message') this.#hears(one.message as RaftMessage)
-    }
+    for (const one of input.inputs) if (one.kind === 'start') this.#starts(node, one)
+    const heard = heardIn(input)
+    for (const { message } of heard) this.#hears(node, message)
     const before = node.status
     const after = readRaftStatus(status)
     const { records } = node
+    const { committed } = this.#canon
     // Only a record that it stores changes its log, and so how far that agrees with what is committed.
     const changesLog = output.store.some(({ stream }) => stream === 'log')
     const heldCommitted = changesLog ? this.#canon.agreement(records.stored) : 0
     // Before this step: what a leader changes at its end does not count for what it committed in it.
     const inForce = this.#rules.inForce(records.stored)
+    const appended: DecodedEntry[] = []
     for (const { stream, bytes } of output.store) {
-      if (stream === 'log') this.#stores(node, bytes, before, after)
+      if (stream === 'log') appended.push(...this.#stores(node, bytes, before, after))
       else records.bulk(bytes)
     }
     for (const { stream, upTo } of output.compact) records.compacts(stream, upTo)
     this.#agreesWithItsRecords(node, after)
     if (output.events.some(({ type }) => type === 'snapshot-installed')) this.#installs(node, after)
+    if (changesLog || before === null) this.#rules.goesBy(id, records.stored, after)
     if (changesLog && this.#canon.agreement(records.stored) < heldCommitted) {
       throw new Violation('committed immutable', `${id} cut entry ${heldCommitted}, which is committed`)
     }
@@ -91,9 +109,43 @@ export class RaftMonitor implements Monitor {
       this.#canon.elects(id, records.stored, after.term)
     if (after.role === 'leader') this.#canon.leadsWith(after.term, records.stored)
     if (after.commit > (before?.commit ?? 0)) this.#commits(node, inForce, before, after)
-    if (after.leaseReads > (before?.leaseReads ?? 0)) this.#canon.readsAlone(id, after.term)
     if (after.role === 'leader') this.#knowsTheTruth(node, before, after)
+    const memberships = [inForce, this.#rules.inForce(records.stored)]
+    const { nowUs } = input
+    const step: RaftStep = {
+      id,
+      nowUs,
+      heard,
+      said: saidIn(output),
+      events: output.events,
+      appended,
+      committed,
+      before,
+      after,
+      log: records.stored,
+      memberships,
+    }
+    node.votes.stepped(step)
+    node.reads.stepped(step)
+    node.answers.stepped(step)
+    this.#followsTransfers(step)
     node.status = after
+  }
+
+  /** The target of the newest transfer that this node began in its current term; null if there is none. */
+  transferTarget(id: EndpointId): EndpointId | null {
+    return this.#transfers.get(this.#watched(id).status?.term ?? 0)?.to ?? null
+  }
+
+  /** Only an onlooker can tell that an offer is late: its receiver does not know that the leader gave up. */
+  #followsTransfers({ events, heard }: RaftStep): void {
+    for (const { type, term, to } of events) {
+      if (type === 'transfer-began' || type === 'transfer-given-up') {
+        this.#transfers.set(Number(term), { to: String(to), isAbandoned: type === 'transfer-given-up' })
+      }
+      if (type !== 'election-started' || this.#transfers.get(Number(term) - 1)?.isAbandoned !== true) continue
+      if (heard.some(({ message }) => message.type === 'timeout-now')) reached(situations.lateOfferAccepted)
+    }
   }
 
   leaving(from: EndpointId, to: EndpointId, message: unknown): void {
@@ -205,7 +257,8 @@ export class RaftMonitor implements Monitor {
     return node
   }
 
-  #hears(message: RaftMessage): void {
+  #hears(node: Watched, message: RaftMessage): void {
+    if (message.type === 'snapshot') node.offered.add(message.about.index)
     if (message.type !== 'change') return
     if (message.f === 'leave' || message.f === 'remove') this.#leaving.add(message.node)
     if (message.f === 'join') this.#leaving.delete(message.node)
@@ -216,25 +269,28 @@ export class RaftMonitor implements Monitor {
     const lostDisk = start.log.length === 0 && (start.lostDisk || node.beforeLoss !== null)
     if (lostDisk) this.#loses(node)
     node.records.starts({ ...start, lostDisk })
+    node.offered.clear()
     node.life = start.incarnation
     node.status = null
   }
 
   #loses(node: Watched): void {
+    node.votes.wiped()
     if (node.beforeLoss !== null) return
     node.disks++
     node.beforeLoss = new LogModel(this.#canon.upTo)
     node.beforeLoss.copyFrom(node.records.durable)
   }
 
-  #stores(node: Watched, bytes: Uint8Array, before: RaftStatus | null, after: RaftStatus): void {
+  /** Answers the entry, if the record is one. */
+  #stores(node: Watched, bytes: Uint8Array, before: RaftStatus | null, after: RaftStatus): readonly DecodedEntry[] {
     const record = readRecord(node.id, bytes)
     const { stored } = node.records
     if (record.kind === 'snapshot') this.#canon.snapshots(node.id, record.note.about)
     if (record.kind === 'entry') {
       const { index, term } = record.entry
       // Leader append-only (Figure 3): a leader never overwrites or deletes.
-      if (before?.role === 'leader' && after.role === 'leader' && before.term === after.term && index <= stored.last) {
+      if (ledThroughout({ before, after }) && index <= stored.last) {
         throw new Violation('leader append-only', `${node.id} rewrote entry ${index} while it led term ${term}`)
       }
       if (term < (stored.termAt(index - 1) ?? 0))
@@ -246,15 +302,20 @@ export class RaftMonitor implements Monitor {
       this.#rules.changes(node.id, stored, membership)
     }
     node.records.log(record)
-    if (record.kind === 'entry') {
-      const { index, term } = record.entry
-      this.#canon.holds(node.id, index, term, stored.digestAt(index) ?? 0)
-    }
+    if (record.kind === 'snapshot') this.#rules.snapshots(node.id, stored, record.note.about)
+    if (record.kind !== 'entry') return []
+    const { index, term } = record.entry
+    this.#canon.holds(node.id, index, term, stored.digestAt(index) ?? 0)
+    return [record.entry]
   }
 
   /** A node took a leader's snapshot, and with it the members (dissertation §5.1). */
-  #installs({ id, records }: Watched, after: RaftStatus): void {
+  #installs({ id, records, offered }: Watched, after: RaftStatus): void {
     this.#installed++
+    // A power cut can take the sender's term and leave its chunks. The node would then acknowledge them to an earlier leader.
+    if (!offered.has(after.snapshot)) {
+      throw new Violation('snapshot', `${id} installs a snapshot up to entry ${after.snapshot} that no leader has sent it since it started`)
+    }
     const { voters } = this.#rules.inForce(records.stored)
     if (after.voters.join() === voters.join()) return
     throw new Violation('snapshot', `${id} goes by the voters ${after.voters.join(' ')}, but its snapshot says ${voters.join(' ')}`)
@@ -293,8 +354,7 @@ export class RaftMonitor implements Monitor {
   }
 
   #commits(node: Watched, inForce: Membership, before: RaftStatus | null, after: RaftStatus): void {
-    const ledAllAlong = before?.role === 'leader' && after.role === 'leader' && before.term === after.term
-    if (ledAllAlong && node.records.stored.termAt(after.commit) !== after.term) {
+    if (ledThroughout({ before, after }) && node.records.stored.termAt(after.commit) !== after.term) {
       throw new Violation(
         'commit only the current term',
         `${node.id} leads term ${after.term} and counted entry ${after.commit} of term ${node.records.stored.termAt(after.commit)}`,
@@ -306,6 +366,9 @@ export class RaftMonitor implements Monitor {
 
   /** What a leader believes that a follower holds is on that follower's disk, unless a newer leader rules there already. */
   #knowsTheTruth(node: Watched, before: RaftStatus | null, after: RaftStatus): void {
+    if (after.commit === after.last && after.uncommittedBytes !== 0) {
+      throw new Violation('progress', `${node.id} has committed its whole log, but counts ${after.uncommittedBytes} uncommitted bytes`)
+    }
     for (const { id, match, next } of after.peers) {
       if (match >= next) throw new Violation('progress', `${node.id} sends ${id} entry ${next} next, but holds ${match} for matched`)
       if (match === 0 || before?.peers.find((peer) => peer.id === id)?.match === match) continue

@@ -136,7 +136,7 @@ describe('what logs may hold', () => {
       return encodeEntry(index, 1, { kind: 'members', membership }).bytes
     }
     const leader = { term: 1, vote: 'n1', role: 'leader', commit: 1 } as const
-    step('n1', [members(2, 'n1 n2', 'n1 n2 n3')], { ...leader, last: 2 })
+    step('n1', [members(2, 'n1 n2', 'n1 n2 n3')], { ...leader, last: 2, voters: ['n1', 'n2'], outgoing: ['n1', 'n2', 'n3'] })
     expect(() => step('n1', [members(3, 'n1 n2')], { ...leader, last: 3 })).toThrow(
       /before the change to n1 n2, and until now n1 n2 n3 is over/,
     )
@@ -332,25 +332,32 @@ describe('a server that lost its disk counts again', () => {
       step(node, [], {}, [{ kind: 'start', log: [], bulk: [], lostDisk, incarnation }])
     for (const id of ids) start(id, false, 1)
     const leads = { term: 1, vote: 'n1', role: 'leader' as const }
-    const [joint, settled] = [members(1, ['n1', 'n2', 'n3']), members(2, [])]
-    const store = (index: number, bytes: Uint8Array, holders: readonly string[]): void => {
+    const [joint, settled] = [members(2, ['n1', 'n2', 'n3']), members(3, [])]
+    const store = (index: number, bytes: Uint8Array, holders: readonly string[], configuration: Partial<RaftStatus> = {}): void => {
       for (const id of holders) {
         const records = index === 1 ? [hard(1, 'n1'), bytes] : [bytes]
-        step(id, records, { ...(id === 'n1' ? leads : { term: 1, vote: 'n1' }), last: index, commit: index - 1, applied: index - 1 })
+        step(id, records, {
+          ...(id === 'n1' ? leads : { term: 1, vote: 'n1' }),
+          ...configuration,
+          last: index,
+          commit: index - 1,
+          applied: index - 1,
+        })
         monitor.durable(id, 'log', index + 1)
       }
       step('n1', [], { ...leads, last: index, commit: index, applied: index })
     }
-    store(1, joint, ids)
-    store(2, settled, ids)
-    store(3, entry(3, 1), ['n1', 'n2', 'n3'])
+    store(1, entry(1, 1), ids)
+    store(2, joint, ids, { voters: ids, outgoing: ['n1', 'n2', 'n3'] })
+    store(3, settled, ids, { voters: ids })
+    store(4, entry(4, 1), ['n1', 'n2', 'n3'], { voters: ids })
     monitor.crashed('n3')
     monitor.wiped('n3')
     return { start }
   }
 
   test('only when a majority of the members of today has what is committed; those of the first day do not decide', () => {
-    expect(() => grown().start('n3', true, 2)).toThrow(/entry 3 was synced on n1 n2 only, when n3 was taken in anew/)
+    expect(() => grown().start('n3', true, 2)).toThrow(/entry 4 was synced on n1 n2 only, when n3 was taken in anew/)
   })
 })
 

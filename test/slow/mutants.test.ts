@@ -46,7 +46,7 @@ const CAUGHT_BY: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
     'new-majority-only': /^(committed on a quorum of disks|election safety)$/,
     'members-at-commit': /^(committed on a quorum of disks|election safety|leader completeness|assertion)$/,
     'overlapping-changes': /^(membership|committed on a quorum of disks)$/,
-    'one-step-change': /^committed on a quorum of disks$/,
+    'one-step-change': /^membership$/,
     'trust-wiped': /^(committed on a quorum of disks|election safety)$/,
     'token-goes-back': /^locks$/,
     'no-fence': /^locks$/,

@@ -43,6 +43,8 @@ export class Job {
   private named: EndpointId | null = null
   /** A change of the members begins only in the term and the configuration that its question names; 0 names none. */
   seen = { term: 0, index: 0 }
+  /** The term that each attempt of a change named: only the leader of that term can begin it. */
+  private readonly namedTerms = new Map<number, number>()
   /** What a change waits for. */
   private waitsFor: string | null = null
 
@@ -58,6 +60,7 @@ export class Job {
 
   sentAttempt(attempt: number, target: EndpointId, retryUs: number): void {
     if (this.phase === 'run') this.sent++
+    if (this.isChange) this.namedTerms.set(attempt, this.seen.term)
     if (this.isChange && this.seen.term === 0) this.refusedAttempts.add(attempt)
     this.attempt = attempt
     this.target = target
@@ -82,7 +85,7 @@ export class Job {
   }
 
   /** The leader's answer to a change; null while it goes on. */
-  changed({ state, why, term, index, attempt }: ChangeReply, node: EndpointId): OperationResult | null {
+  changed({ state, why, term, index, attempt, neverBegun }: ChangeReply, node: EndpointId): OperationResult | null {
     const { id } = this.operation
     this.waiting = false
     this.seen = { term, index }
@@ -92,6 +95,7 @@ export class Job {
         return { id, outcome: 'ok', node, attempts: this.sent }
       case 'refused':
         this.refusedAttempts.add(attempt)
+        for (const [earlier, named] of this.namedTerms) if (neverBegun === true && named === term) this.refusedAttempts.add(earlier)
         return this.giveUp('refused', why)
       case 'slow':
         return { id, outcome: 'info', code: 'slow', why, attempts: this.sent }

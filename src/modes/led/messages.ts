@@ -112,6 +112,8 @@ export type NodeReply =
       readonly attempt: number
       readonly term: number
       readonly index: number
+      /** With `refused`: no attempt of this request that named this term has begun the change, and none ever will. */
+      readonly neverBegun?: boolean
     })
 
 const MOST_FACTS = 20
@@ -164,7 +166,15 @@ export const CLIENT_SHAPES: Readonly<Record<(ClientMessage | NodeReply)['type'],
     life: isCount,
     nodes: optional(listOf(node, MOST_NODES)),
   },
-  'change-reply': { request: name, attempt: isCount, state: oneOf(STATES), why: text, term: isCount, index: isCount },
+  'change-reply': {
+    request: name,
+    attempt: isCount,
+    state: oneOf(STATES),
+    why: text,
+    term: isCount,
+    index: isCount,
+    neverBegun: optional(flag),
+  },
 }
 
 const { reply, refusal, 'change-reply': changed } = CLIENT_SHAPES

@@ -1,9 +1,12 @@
 /** Leader election (§5.2, §5.4.1), with pre-vote (dissertation §9.6). */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { isBound } from './lease.ts'
 import type { PeerMessage } from './messages.ts'
 import { quorumOf } from './quorum.ts'
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate, drawElectionDeadline, inLiveLease, mayLead } from './roles.ts'
+import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
 
 type Of<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }>
@@ -19,6 +22,7 @@ export function campaign(raft: RaftState): void {
     raft.electionDeadlineUs = raft.boundUntilUs
     return
   }
+  if (raft.role === 'candidate') reached(situations.electionRetried)
   drawElectionDeadline(raft)
   if (raft.options.preVote) {
     becomePreCandidate(raft)
@@ -79,7 +83,9 @@ function recordAnswer(raft: RaftState, from: EndpointId, granted: boolean): void
     askForVotes(raft)
   }
   // Enough refusals that no majority is left: wait for the next timeout as a follower.
-  if (!raft.membership.hasQuorum((id) => answers.get(id) !== false)) becomeFollower(raft, raft.term, null, 'refused by a majority')
+  if (raft.membership.hasQuorum((id) => answers.get(id) !== false)) return
+  reached(situations.candidateRefused)
+  becomeFollower(raft, raft.term, null, 'refused by a majority')
 }
 
 /** Whoever asks does so again, and may be heeded then: a refusal would make it wait longer. Where a leader is known, the answer says so. */
@@ -117,7 +123,9 @@ export function handlePreVoteReply(raft: RaftState, from: EndpointId, reply: Of<
 export function handleVote(raft: RaftState, from: EndpointId, ask: Of<'vote'>): void {
   if (ask.handed !== true && dropsWhileBound(raft)) return
   const free = raft.vote === from || (raft.vote === null && raft.leader === null) || raft.bug === 'double-vote'
-  const granted = ask.term === raft.term && free && raft.log.isUpToDate(ask.lastIndex, ask.lastTerm) && !raft.lostDisk
+  const isUpToDate = raft.log.isUpToDate(ask.lastIndex, ask.lastTerm)
+  if (!isUpToDate) reached(situations.staleLogRefused)
+  const granted = ask.term === raft.term && free && isUpToDate && !raft.lostDisk
   if (granted) {
     raft.setHardState(raft.term, from)
     if (raft.role === 'follower') drawElectionDeadline(raft)

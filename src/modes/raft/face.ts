@@ -15,7 +15,7 @@ export function face(node: NodeView, nodes: readonly NodeView[]): Face {
   // What a sleeping node said last is still its log, but no role: others may have gone on without it.
   const awake = node.state === 'live' ? status : null
   return {
-    role: awake === null ? null : roleOf(awake),
+    role: awake === null ? null : roleOf(awake, node.id, nodes),
     weight: awake === null ? 'none' : WEIGHTS[awake.role],
     facts: [
       ...(['term', 'last', 'commit', 'applied'] as const).map((name) => ({

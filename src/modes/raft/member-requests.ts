@@ -3,7 +3,9 @@
  * so, whoever leads by then. Each question names the term and the configuration that its client knows, and nothing begins under another:
  * a copy that comes late, when the node may have joined again, does nothing.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { ChangeAnswer } from '../led/messages.ts'
 import { asStandby, withLearner, without } from './member-changes.ts'
 import { canServe, hears, install, whyNoChange } from './members.ts'
@@ -11,6 +13,7 @@ import type { Membership } from './membership.ts'
 import type { ChangeQuestion } from './messages.ts'
 import { refuseClient } from './refusal.ts'
 import { heartbeat } from './replication.ts'
+import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
 import { beginTransfer } from './transfer.ts'
 
@@ -23,11 +26,13 @@ export function handleChange(raft: RaftState, client: EndpointId, ask: Ask): voi
     refuseClient(raft, { client, request, attempt }, 'no-leader', true)
     return
   }
-  const { refusedChanges } = raft.leadership
+  const { refusedChanges, begunChanges } = raft.leadership
   const { state, why } = refusedChanges.get(request) ?? answerTo(raft, ask)
+  if (state === 'refused') reached(situations.changeRefused)
   // Its client was told that it certainly did not happen: a copy that comes later must find it so.
   if (state === 'refused') refusedChanges.keep(request, { state, why })
-  raft.send(client, { type: 'change-reply', request, attempt, state, why, term, index: log.configurations.index })
+  const certain = state === 'refused' && begunChanges.get(request) === undefined ? { neverBegun: true } : {}
+  raft.send(client, { type: 'change-reply', request, attempt, state, why, term, index: log.configurations.index, ...certain })
 }
 
 function answerTo(raft: RaftState, ask: Ask): ChangeAnswer {
@@ -123,10 +128,11 @@ function settledOr(raft: RaftState, why: string): ChangeAnswer {
   return isSettled ? { state: 'done', why: '' } : { state: 'waiting', why }
 }
 
-function whenFree(raft: RaftState, { term, index }: Ask, begin: () => void): ChangeAnswer {
+function whenFree(raft: RaftState, { term, index, request }: Ask, begin: () => void): ChangeAnswer {
   const why = whyNoChange(raft)
   if (why !== null) return { state: 'waiting', why }
   if (term !== raft.term || index !== raft.log.configurations.index) return { state: 'ask-again', why: 'others changed the members' }
+  raft.leadership?.begunChanges.keep(request, true)
   begin()
   return { state: 'waiting', why: 'it has begun' }
 }

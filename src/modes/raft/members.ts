@@ -2,13 +2,16 @@
  * Leader: changes of who belongs to the cluster (dissertation §4). One at a time, and none before an entry of the own term is committed: until
  * then a change that an earlier leader began may still be in force somewhere (the correction of 2015 to §4.1).
  */
+
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { CatchUp } from './catch-up.ts'
 import { promoted, renewed, settled } from './member-changes.ts'
 import type { Membership } from './membership.ts'
 import { Progress } from './progress.ts'
 import { becomeFollower } from './roles.ts'
+import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
 import { handOver } from './transfer.ts'
 
@@ -28,6 +31,7 @@ export function install(raft: RaftState, next: Membership): void {
   assert(leadership !== null, 'only a leader changes who belongs')
   const membership = raft.bug === 'one-step-change' ? settled(next) : next
   raft.appendOwn({ kind: 'members', membership })
+  reached(situations.configurationAppended)
   if (!membership.isJoint) raft.emit('members-changed', { words: membership.words })
   for (const id of leadership.progress.keys()) if (!membership.has(id)) leadership.progress.delete(id)
   for (const id of membership.others(raft.id)) {
@@ -58,6 +62,7 @@ export function tendMembers(raft: RaftState): void {
 
 /** It led without counting itself until its removal was committed (dissertation §4.2.2). */
 function leave(raft: RaftState): void {
+  reached(situations.leaderRemoved)
   handOver(raft)
   becomeFollower(raft, raft.term, null, 'it is no member any more')
 }
@@ -68,7 +73,9 @@ function withoutMemory(raft: RaftState): Membership | null {
     // Once it is taken in anew it may still say so for a moment: it has not heard.
     if (!peer.lost || !hears(raft, peer.id) || raft.membership.trusts(peer.id, peer.life)) continue
     const next = renewed(raft.membership, peer.id, peer.life)
-    if (canServe(raft, next)) return next
+    if (!canServe(raft, next)) continue
+    reached(situations.wipedNodeRenewed)
+    return next
   }
   return null
 }
@@ -83,7 +90,9 @@ function caughtUp(raft: RaftState): Membership | null {
     if (peer === undefined || peer.lost) continue
     const round = leadership.catchUps.get(id) ?? new CatchUp(log.last, nowUs)
     leadership.catchUps.set(id, round)
-    if (round.look(peer, log.last, nowUs, options.electionMinUs)) return promoted(membership, id)
+    if (!round.look(peer, log.last, nowUs, options.electionMinUs)) continue
+    reached(situations.learnerPromoted)
+    return promoted(membership, id)
   }
   return null
 }

@@ -1,6 +1,8 @@
 /** The Raft node: takes a step's inputs in order, then does what they have made possible, once. */
+
 import { assert, unreachable } from '../../machine/assert.ts'
 import type { Control, Input, InspectQuery, Machine, Output, StepInput } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { MakeOwner } from '../led/stores/stores.ts'
 import type { NodeRoleOptions, Settings } from '../mode.ts'
 import { askForVotes, campaign, countOwnVote } from './election.ts'
@@ -15,6 +17,7 @@ import { advanceCommit, heartbeat, replicate } from './replication.ts'
 import { applyCommitted } from './requests.ts'
 import { becomeFollower, drawElectionDeadline, mayLead, stepsDownAtUs } from './roles.ts'
 import { readOptions, settings } from './settings.ts'
+import { situations } from './situations.ts'
 import { installWhole } from './snapshot-receiving.ts'
 import { writeSnapshot } from './snapshot-taking.ts'
 import { dropReplaced } from './snapshots.ts'
@@ -155,6 +158,7 @@ export class RaftNode implements Machine {
     const { leadership, options } = raft
     if (leadership === null) return
     if (raft.nowUs >= stepsDownAtUs(raft)) {
+      reached(situations.quorumLost)
       becomeFollower(raft, raft.term, null, 'it cannot reach a majority')
       return
     }

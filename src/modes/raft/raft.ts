@@ -14,6 +14,7 @@ import { RaftNode } from './node.ts'
 import { predict } from './predict.ts'
 import { quorumOf } from './quorum.ts'
 import { presets, readOptions, settings } from './settings.ts'
+import { situations } from './situations.ts'
 import { keySubjects } from './store-subjects.ts'
 import { counters, describe, membershipOf, readStatus, subjects, summarize } from './view.ts'
 import { RaftWatch } from './watch.ts'
@@ -29,6 +30,7 @@ export const raft: Mode = {
   },
   led: { lead: 'leader', follow: 'follower', followAll: 'followers', term: 'term', event: 'became-leader' },
   glossary,
+  situations: Object.values(situations),
   bugs,
   operations: ['get', ...operationsOf('keys'), ...operationsOf('locks'), ...operationsOf('queues'), ...CHANGES],
   dataCommands,

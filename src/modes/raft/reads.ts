@@ -3,7 +3,9 @@
  * led when the round began, wait until that index is applied, answer. The rounds are the leader's own numbers: keyed by
  * anything a client or a network can repeat, an old answer could confirm a new read.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { ClientMessage } from '../led/messages.ts'
 import { agreed } from './agreed.ts'
 import { holdsLease } from './lease.ts'
@@ -11,7 +13,9 @@ import type { PeerMessage } from './messages.ts'
 import type { AskedRead, ClientRead } from './read-queues.ts'
 import { refuseClient } from './refusal.ts'
 import { heartbeat, tellCommit } from './replication.ts'
+import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
+import { handsOver } from './transfer.ts'
 
 export function handleRead(raft: RaftState, client: EndpointId, ask: Extract<ClientMessage, { type: 'read' }>): void {
   const read: ClientRead = { client, request: ask.request, attempt: ask.attempt, key: ask.key }
@@ -37,6 +41,7 @@ export function handleReadIndex(raft: RaftState, peer: EndpointId, ask: Extract<
 
 export function handleReadIndexReply(raft: RaftState, reply: Extract<PeerMessage, { type: 'read-index-reply' }>): void {
   if (reply.index !== null) {
+    if (reply.index > raft.applied) reached(situations.followerReadAwaitsLog)
     raft.followerReads.answered(reply.id, reply.index)
     return
   }
@@ -46,13 +51,19 @@ export function handleReadIndexReply(raft: RaftState, reply: Extract<PeerMessage
 /** Leader, at the end of a step: answers the reads that arrived, if it holds a lease, or starts a round for them, unless one is out whose answer they can await. */
 export function startReadRound(raft: RaftState): void {
   const { leadership } = raft
-  if (leadership === null || !leadership.reads.hasWaiting || !knowsCommit(raft)) return
+  if (leadership === null || !leadership.reads.hasWaiting) return
+  if (!knowsCommit(raft)) {
+    reached(holdsLease(raft) ? situations.leaseBeforeCommit : situations.readAwaitsCommit)
+    return
+  }
   if (holdsLease(raft)) {
+    reached(situations.leaseRead)
     const reads = leadership.reads.takeWaiting()
     raft.leaseReads += reads.length
     answerAll(raft, reads, raft.log.commit)
     return
   }
+  if (raft.options.reads === 'lease' && leadership.lease.isOver && !handsOver(raft)) reached(situations.readAfterAbandonedOffer)
   if (leadership.reads.roundOut) {
     if (raft.bug === 'join-old-round') coverReads(raft)
     return
@@ -132,6 +143,7 @@ export function repeatReadQuestion(raft: RaftState): void {
 }
 
 function giveUpFollowerReads(raft: RaftState): void {
+  if (raft.followerReads.asked !== null) reached(situations.followerReadAbandoned)
   for (const read of raft.followerReads.giveUp()) refuseRead(raft, { kind: 'client', read })
 }
 

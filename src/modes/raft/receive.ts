@@ -1,7 +1,9 @@
 /** What a message does to a node: whose it is, whether its term counts, and which rule takes it. */
+
 import { unreachable } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
+import { reached } from '../../machine/situations.ts'
 import { handlePreVote, handlePreVoteReply, handleVote, handleVoteReply } from './election.ts'
 import { isBound } from './lease.ts'
 import { handleChange } from './member-requests.ts'
@@ -18,6 +20,7 @@ import {
 } from './replication.ts'
 import { handleOpen, handleWrite } from './requests.ts'
 import { becomeFollower, drawElectionDeadline, inLiveLease } from './roles.ts'
+import { situations } from './situations.ts'
 import { handleSnapshot } from './snapshot-receiving.ts'
 import type { RaftState } from './state.ts'
 import { handleTimeoutNow } from './transfer.ts'
@@ -81,6 +84,7 @@ function receivePeer(raft: RaftState, from: EndpointId, message: PeerMessage): v
         // Dissertation §4.2.3: whoever was cut off or removed shall not depose a leader that is heard.
         const isProtected = isBound(raft) || (raft.options.leaseRefusal && inLiveLease(raft))
         if (isProtected && message.handed !== true) {
+          reached(situations.voteIgnored)
           raft.drop('vote-in-live-lease')
           return
         }

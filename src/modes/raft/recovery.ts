@@ -2,9 +2,12 @@
  * What a node's records come to when it starts. The beginning of the `log` stream may be gone, where a snapshot stands for it, and the oldest
  * records that are left may speak of entries that are gone, too.
  */
+
 import { assert } from '../../machine/assert.ts'
+import { reached } from '../../machine/situations.ts'
 import { partsOf } from '../led/chunks.ts'
 import { type DecodedEntry, decodeRecord } from './entry.ts'
+import { situations } from './situations.ts'
 import { type About, decodeBulk, isNote, membershipOf, type SnapshotNote } from './snapshot.ts'
 import { Incoming } from './snapshot-receiving.ts'
 import type { RaftState } from './state.ts'
@@ -97,6 +100,7 @@ function recoverStore(raft: RaftState, { about, before }: SnapshotNote, named: I
     named?.isWhole === true && !named.isSpoiled,
     `the snapshot up to entry ${about.index} is not whole, and the log begins behind entry ${before.index}`,
   )
+  reached(situations.snapshotRestored)
   raft.store.restore(partsOf(named.chunks))
   raft.applied = about.index
   raft.log.restartBehind(before, membershipOf(about))

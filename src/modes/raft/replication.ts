@@ -1,6 +1,8 @@
 /** Log replication (§5.3) and commitment (§5.4.2), leader and follower. */
+
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { agreed } from './agreed.ts'
 import { type DecodedEntry, decodeRecord } from './entry.ts'
 import { askForPromise, promise } from './lease.ts'
@@ -8,6 +10,7 @@ import type { PeerMessage } from './messages.ts'
 import type { Progress } from './progress.ts'
 import { reachedBy } from './quorum.ts'
 import { commitDueUs, releaseEntries } from './sending.ts'
+import { situations } from './situations.ts'
 import { endSending, handleSnapshotReply, sendSnapshot } from './snapshot-sending.ts'
 import type { RaftState } from './state.ts'
 import { tellDeleted, tellLate } from './write-fates.ts'
@@ -99,7 +102,10 @@ export function heartbeat(raft: RaftState, asked?: Iterable<Progress>): void {
 function heard(raft: RaftState, from: EndpointId, reply: { readonly life: number; readonly lost: boolean }): Progress | null {
   const peer = raft.leadership?.progress.get(from)
   if (peer === undefined) return null
-  if (reply.life < peer.life) return null
+  if (reply.life < peer.life) {
+    reached(situations.oldIncarnationAnswered)
+    return null
+  }
   if (reply.life > peer.life) {
     if (peer.life > 0) peer.reborn()
     peer.life = reply.life
@@ -123,6 +129,7 @@ export function handleAppendReply(raft: RaftState, from: EndpointId, reply: Of<'
   // What a follower proved was durable. A later life that differs there has lost its disk's word (wiped, or never synced). Index 0
   // refuses a term, not a place in the log.
   if (reply.index > 0 && reply.index <= peer.match && reply.life > peer.matchLife) {
+    reached(situations.followerLostLog)
     raft.emit('follower-lost-log', { follower: peer.id, had: peer.match })
     peer.regressed()
     return
@@ -153,7 +160,10 @@ export function advanceCommit(raft: RaftState): void {
   const own = raft.bug === 'reply-before-sync' ? log.last : log.durableIndex
   const index = raft.bug === 'commit-minority' ? heldByHalf(raft, own) : agreed(raft, own, (peer) => peer.match)
   if (index <= log.commit) return
-  if (log.termAt(index) !== raft.term && raft.bug !== 'commit-old-term') return
+  if (log.termAt(index) !== raft.term && raft.bug !== 'commit-old-term') {
+    reached(situations.oldTermNotCounted)
+    return
+  }
   for (let i = log.commit + 1; i <= index; i++) leadership.uncommittedBytes -= ownBytes(raft, i)
   tellLate(raft, index)
   log.commitTo(index)
@@ -212,6 +222,7 @@ export function handleAppend(raft: RaftState, from: EndpointId, whole: Of<'appen
 
 /** Without the entries that this log dropped: they are committed. Null if they are none. */
 function behindDropped({ log }: RaftState, append: Of<'append'>): Of<'append'> | null {
+  reached(situations.appendOverlapsSnapshot)
   const { index, term } = log.before
   const covered = index - append.prevIndex
   const record = decodeRecord(append.entries[covered - 1] ?? new Uint8Array())
@@ -221,6 +232,8 @@ function behindDropped({ log }: RaftState, append: Of<'append'>): Of<'append'> |
 }
 
 function cut(raft: RaftState, index: number, by: number): void {
+  reached(situations.entriesOverwritten)
+  if (index === raft.log.configurations.index) reached(situations.configurationOverwritten)
   // The log itself refuses to give up what is committed.
   if (index > raft.log.commit) tellDeleted(raft, index, by)
   raft.log.truncateFrom(index)

@@ -1,5 +1,7 @@
 /** Requests of clients that go through the log, and the answers when their entries are applied (§8; dissertation §6.3). */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { ClientCommand } from '../led/command.ts'
 import type { ClientMessage, RefusalCode } from '../led/messages.ts'
 import { type Applied, hasSeen, NOTHING, type StoreResult } from '../led/store.ts'
@@ -9,6 +11,7 @@ import { tooLarge } from '../limits.ts'
 import { NO_NUMBER } from '../rpc.ts'
 import type { Command } from './entry.ts'
 import { refuseClient } from './refusal.ts'
+import { situations } from './situations.ts'
 import { takeWhenDue } from './snapshot-taking.ts'
 import type { RaftState, Waiter } from './state.ts'
 import { handsOver } from './transfer.ts'
@@ -48,6 +51,7 @@ export function handleWrite(raft: RaftState, client: EndpointId, ask: Of<'write'
   }
   const index = propose(raft, { kind: 'write', client, session, serial, f, key, value, ...extras }, waiter)
   if (index === null) {
+    reached(situations.writeOverloaded)
     refuseWrite(raft, waiter, ask, 'overloaded')
     return
   }
@@ -62,7 +66,9 @@ function whyNot(raft: RaftState, ask: Of<'write'>): RefusalCode | null {
   if (handsOver(raft)) return 'handing-over'
   if (raft.bug === 'forget-refusals') return null
   // A second copy of what was refused: the client may have been told that it never happened.
-  return raft.attempts.mustStayRefused(ask.session, ask.attempt) ? 'no-leader' : null
+  if (!raft.attempts.mustStayRefused(ask.session, ask.attempt)) return null
+  reached(situations.refusedCopyReturned)
+  return 'no-leader'
 }
 
 /** A copy of a request that was applied is answered from the session; of one under way, by that entry. */
@@ -72,10 +78,12 @@ function answeredAlready(raft: RaftState, waiter: Waiter, session: number, seria
   const underWay = raft.leadership?.underWay.get(session)
   if (raft.bug === 'volatile-answers' && underWay?.serial !== serial) return false
   if (hasSeen(known, serial)) {
+    reached(situations.retryAnsweredFromSession)
     if (serial === known.serial && known.result !== null) reply(raft, waiter, known.result)
     return true
   }
   if (underWay?.serial !== serial) return false
+  reached(situations.retryJoinedEntry)
   const { waiters } = raft.leadership ?? {}
   waiters?.set(underWay.index, { ...waiter, heard: waiters.get(underWay.index)?.heard ?? waiter.attempt })
   return true
@@ -99,7 +107,10 @@ export function applyCommitted(raft: RaftState): void {
     const command = raft.log.commandAt(index)
     raft.log.forgetCommand(index)
     const { result, expired } = apply(raft, index, command)
-    if (expired !== null) raft.emit('session-expired', expired)
+    if (expired !== null) {
+      reached(situations.sessionExpired)
+      raft.emit('session-expired', expired)
+    }
     answerWaiter(raft, index, command, result)
     takeWhenDue(raft, index)
   }

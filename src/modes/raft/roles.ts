@@ -1,6 +1,8 @@
 /** Changes of role and term. Every way into a role goes through here, so that nothing of the last role is left over. */
+
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { BoundedMap } from '../bounded-map.ts'
 import { agreed } from './agreed.ts'
 import { Lease } from './lease.ts'
@@ -9,6 +11,7 @@ import { LeaderReads } from './read-queues.ts'
 import { ReadRounds } from './read-rounds.ts'
 import { refuseRead } from './reads.ts'
 import { refuseClient } from './refusal.ts'
+import { situations } from './situations.ts'
 import { MOST_REFUSED, type RaftState, type Role } from './state.ts'
 
 const ALLOWED: Readonly<Record<Role, readonly Role[]>> = {
@@ -59,6 +62,7 @@ function stepDown(raft: RaftState, why: string): void {
   raft.emit('stepped-down', { term: raft.term, why })
   raft.leadership = null
   raft.leader = null
+  if (leadership.waiters.size > 0) reached(situations.writesOrphaned)
   // The entries may still commit under the next leader: their clients learn only that this node cannot tell.
   for (const waiter of leadership.waiters.values()) refuseClient(raft, waiter, 'stepped-down', false)
   for (const asked of leadership.reads.drain()) refuseRead(raft, asked)
@@ -108,8 +112,11 @@ export function becomeLeader(raft: RaftState): void {
     catchUps: new Map(),
     proofs: new BoundedMap(MOST_REFUSED),
     refusedChanges: new BoundedMap(MOST_REFUSED),
+    begunChanges: new BoundedMap(MOST_REFUSED),
     transfer: null,
   }
+  reached(situations.leaderElected)
+  if (raft.membership.isJoint) reached(situations.jointInherited)
   raft.emit('became-leader', { term: raft.term, lastIndex: raft.log.last })
   // §8: only an entry of the own term tells a leader what is committed.
   raft.appendOwn({ kind: 'noop' })

@@ -2,13 +2,16 @@
  * A follower that lacks what its leader's log does not have any more gets a snapshot in its place (§7). Chunks count in their order only, and the
  * leader is told which comes next: whatever is lost, doubled or late, and whoever leads, the follower goes on where it is.
  */
+
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { partsOf } from '../led/chunks.ts'
 import { chain, type Digest, EMPTY_DIGEST, showDigest } from '../led/digest.ts'
 import { decodeRecord } from './entry.ts'
 import type { PeerMessage } from './messages.ts'
 import { acknowledge } from './replication.ts'
+import { situations } from './situations.ts'
 import { type About, encodeChunk, encodeIncoming, isSame, membershipOf, placeOf } from './snapshot.ts'
 import { giveUpTaking } from './snapshot-taking.ts'
 import { adopt } from './snapshots.ts'
@@ -59,6 +62,7 @@ export function handleSnapshot(raft: RaftState, from: EndpointId, message: Of<'s
   if (incoming !== null && !incoming.isWhole && number === incoming.chunks.length) {
     incoming.take(bytes)
     raft.storeBulk(encodeChunk(incoming.series, bytes))
+    reached(incoming.isWhole ? situations.snapshotReceived : situations.snapshotChunkReceived)
     if (raft.bug === 'ack-snapshot-early' && incoming.isWhole) {
       raft.send(from, { type: 'append-reply', term, ok: true, index: about.index, hintIndex: 0, hintTerm: 0, life, lost })
     }
@@ -92,10 +96,12 @@ function incomingFor(raft: RaftState, { term, about, number }: Of<'snapshot'>): 
   const { snapshots } = raft
   const { incoming } = snapshots
   if (incoming !== null && (isSame(incoming.about, about) || raft.bug === 'mix-snapshots')) {
+    if (incoming.term !== term) reached(situations.snapshotResumed)
     incoming.term = term
     return incoming
   }
   if (number > 0 || (incoming !== null && incoming.term === term && about.index < incoming.about.index)) return null
+  if (incoming !== null) reached(situations.snapshotSuperseded)
   giveUpTaking(raft)
   snapshots.series++
   const begun = new Incoming(about, snapshots.series, raft.bulkPosition + 1)
@@ -112,7 +118,10 @@ export function installWhole(raft: RaftState): void {
   if (incoming === null || !incoming.isWhole || raft.bulkDurable < raft.bulkPosition) return
   if (raft.role !== 'follower' || leader === null) return
   // A power cut can take the sender's term, which is in the other stream. The leader may then be an earlier one, with another log.
-  if (incoming.term === null) return
+  if (incoming.term === null) {
+    reached(situations.snapshotAwaitsLeader)
+    return
+  }
   snapshots.incoming = null
   if (!hasAlready(raft, incoming.about)) install(raft, incoming)
   acknowledge(raft, leader, log.commit)
@@ -136,5 +145,6 @@ function install(raft: RaftState, incoming: Incoming): void {
     const record = decodeRecord(bytes)
     if (record?.kind === 'entry') raft.appendEntry(record.entry)
   }
+  reached(situations.snapshotInstalled)
   raft.emit('snapshot-installed', { index, from: raft.leader, entries })
 }

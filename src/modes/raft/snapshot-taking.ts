@@ -2,8 +2,10 @@
  * A node writes down what its store came to (§7), while it goes on serving: a piece at a time, and the next once the disk has the last, so that
  * votes, heartbeats and appends come in between.
  */
+import { reached } from '../../machine/situations.ts'
 import { chunksOf } from '../led/chunks.ts'
 import { chain, type Digest, EMPTY_DIGEST, type Place, showDigest } from '../led/digest.ts'
+import { situations } from './situations.ts'
 import { encodeChunk, MOST_CHUNK_BYTES } from './snapshot.ts'
 import { heldBehind } from './snapshot-sending.ts'
 import { adopt } from './snapshots.ts'
@@ -30,6 +32,7 @@ export function takeWhenDue(raft: RaftState, index: number): void {
   snapshots.appliedBytes += raft.log.sizeAt(index)
   if (snapshots.taking !== null || !isDue(raft, index)) return
   if (snapshots.incoming !== null && snapshots.incoming.about.index > index) return
+  reached(situations.snapshotBegun)
   snapshots.incoming = null
   snapshots.coveredBytes = snapshots.appliedBytes
   snapshots.series++

@@ -86,6 +86,8 @@ export interface Leadership {
   readonly proofs: BoundedMap<string, number>
   /** By request: what was refused for certain. */
   readonly refusedChanges: BoundedMap<string, ChangeAnswer>
+  /** The requests for which this leader began a change. */
+  readonly begunChanges: BoundedMap<string, true>
   transfer: Transfer | null
 }
 

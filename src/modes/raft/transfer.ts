@@ -2,11 +2,14 @@
  * A leader hands over to a node of choice (dissertation §3.10): that node is brought up to date first, and then asks for votes at once, also
  * while others hear their leader. New writes have to wait meanwhile, or it would never be up to date.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { campaignNow } from './election.ts'
 import { endLease } from './lease.ts'
 import type { PeerMessage } from './messages.ts'
 import type { Progress } from './progress.ts'
+import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
 
 export interface Transfer {
@@ -25,6 +28,7 @@ export function beginTransfer(raft: RaftState, to: EndpointId, request: string):
   if (raft.leadership === null) return
   const untilUs = raft.nowUs + raft.options.electionMaxUs
   raft.leadership.transfer = { to, request, untilUs, state: 'under-way', toldUs: Number.NEGATIVE_INFINITY }
+  reached(situations.transferBegun)
   raft.emit('transfer-began', { to, term: raft.term })
 }
 
@@ -40,11 +44,13 @@ export function tendTransfer(raft: RaftState): void {
   const { nowUs, membership, options } = raft
   const peer = raft.leadership?.progress.get(transfer.to)
   if (nowUs >= transfer.untilUs || peer === undefined || !membership.isVoter(transfer.to)) {
+    reached(situations.transferAbandoned)
     transfer.state = 'given-up'
     raft.emit('transfer-given-up', { to: transfer.to, term: raft.term })
     return
   }
   if (peer.match < raft.log.last || nowUs - transfer.toldUs < options.heartbeatUs) return
+  reached(situations.transferOffered)
   transfer.toldUs = nowUs
   tellToCampaign(raft, peer)
 }
@@ -68,6 +74,7 @@ export function handleTimeoutNow(
   { term, index, indexTerm }: Extract<PeerMessage, { type: 'timeout-now' }>,
 ): void {
   if (term !== raft.term || raft.leader !== from || raft.role !== 'follower' || raft.log.termAt(index) !== indexTerm) {
+    reached(situations.staleOfferIgnored)
     raft.drop('old-timeout-now')
     return
   }

@@ -61,12 +61,19 @@ function countOf(read: (status: RaftStatus) => number | null): SubjectSpec['read
   }
 }
 
-/** Whoever does not vote has a name for that. */
-export function roleOf({ role, standing }: RaftStatus): string {
-  return role === 'follower' && standing !== 'voter' ? standing : role
+/** A follower that does not vote is a learner or an outsider. */
+export function roleOf(status: RaftStatus, id: EndpointId, nodes: readonly NodeView[]): string {
+  if (status.role !== 'follower') return status.role
+  // A removed server may never hear of its removal, so the newest log among those that it takes for members decides.
+  const own = new Membership(status)
+  const isRemoved = membershipOf(nodes.filter((node) => own.has(node.id)))?.has(id) === false
+  if (isRemoved) return 'outsider'
+  return status.standing === 'voter' ? status.role : status.standing
 }
 
-function aboutNode(name: string, help: string, read: (status: RaftStatus) => string | number | null): SubjectSpec {
+type ReadNode = (status: RaftStatus, id: EndpointId, nodes: readonly NodeView[]) => string | number | null
+
+function aboutNode(name: string, help: string, read: ReadNode): SubjectSpec {
   return {
     name,
     args: 'node',
@@ -75,7 +82,7 @@ function aboutNode(name: string, help: string, read: (status: RaftStatus) => str
       const node = nodes.find((one) => one.id === id)
       // What a sleeping node said last is not what it would say.
       const status = node?.state === 'live' ? statusOf(node) : null
-      return status === null ? null : read(status)
+      return node === undefined || status === null ? null : read(status, node.id, nodes)
     },
   }
 }

@@ -108,3 +108,16 @@ test('an entry that the leader of a newer term does not have yet stays in sight,
 test('f of so many servers', () => {
   expect([1, 2, 3, 4, 5, 7].map((nodes) => raft.tolerates?.(nodes))).toEqual([0, 0, 1, 1, 2, 3])
 })
+
+test('a removed server is an outsider, although its own log still names it as a voter', () => {
+  const cluster = new Cluster({ nodes: 3 })
+  const leader = cluster.elect()
+  const [removed = '', stays = ''] = cluster.ids.filter((id) => id !== leader)
+  cluster.kill(removed)
+  expect(cluster.call('c9', 'leave', removed)).toMatchObject({ outcome: 'ok' })
+  cluster.restart(removed)
+  const nodes = views(cluster)
+  expect(cluster.status(removed)).toMatchObject({ role: 'follower', standing: 'voter' })
+  expect([removed, stays].map((id) => facesOf(nodes).get(id)?.role)).toEqual(['outsider', 'follower'])
+  expect(raft.subjects.find(({ name }) => name === 'role')?.read(nodes, removed)).toBe('outsider')
+})

@@ -52,6 +52,20 @@ describe('a cluster that grows and shrinks', () => {
     expect(world.invariants.broken).toEqual([])
   })
 
+  test('a leave that waits for the first leader and is then refused has certainly not happened', () => {
+    const world = new Cluster({ nodes: 3 })
+    world.kill('n3')
+    const why = 'of n1 n3 too few would be left: n3 cannot vote now'
+    expect(change(world, 'leave', 'n2')).toMatchObject({ outcome: 'fail', code: 'refused', why })
+    expect(voters(world)).toEqual(['n1', 'n2', 'n3'])
+  })
+
+  test('a leave that is asked before the first election waits for the leader', () => {
+    const world = new Cluster({ nodes: 3 })
+    expect(change(world, 'leave', 'n2')).toMatchObject({ outcome: 'ok' })
+    expect(voters(world)).toEqual(['n1', 'n3'])
+  })
+
   test('M2: a configuration counts from its entry on, and goes with it', () => {
     const node = new Solo({ members: 3, settings: PAPER })
     node.hear('n2', { type: 'append', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [members(1, 1, { voters: ['n1', 'n2'] })] })
