@@ -1,6 +1,6 @@
 /** What must hold at every moment in jobs mode, judged from outside: by the messages of the servers, and by what servers and balancers say. */
 import type { EndpointId, InspectQuery } from '../machine/contract.ts'
-import { readBody, readJob } from '../modes/jobs/messages.ts'
+import { type Body, readBody, readJob } from '../modes/jobs/messages.ts'
 import { openAt, readBalancer, readServer } from '../modes/jobs/view.ts'
 import { type Monitor, type NodeStep, type NodeTruth, Violation } from './monitor.ts'
 
@@ -16,9 +16,20 @@ interface Book {
   readonly questions: Map<string, Question>
 }
 
+/** What a balancer did about the job of one name. */
+interface Dispatch {
+  /** Clients' requests for it: one that gave up on this balancer may come back to it. */
+  readonly requests: Set<string>
+  /** The server of each request that the balancer made, by the request's id. */
+  readonly servers: Map<string, EndpointId>
+}
+
 export class JobsMonitor implements Monitor {
   readonly watchesStatus = true
   readonly #balancers: readonly EndpointId[]
+  readonly #tries: number
+  /** By balancer, in its present incarnation. */
+  readonly #dispatches = new Map<EndpointId, Map<string, Dispatch>>()
   readonly #books = new Map<EndpointId, Book>()
   /** Which servers did a job, by its name. */
   readonly #doneBy = new Map<string, Set<EndpointId>>()
@@ -28,7 +39,8 @@ export class JobsMonitor implements Monitor {
   #done = 0
   #notDone = 0
 
-  constructor(balancers: readonly EndpointId[]) {
+  constructor(balancers: readonly EndpointId[], tries: number) {
+    this.#tries = tries
     this.#balancers = balancers
   }
 
@@ -51,7 +63,33 @@ export class JobsMonitor implements Monitor {
     }
     for (const { to, message } of output.send) this.#answers(node, to, message, input.nowUs)
     this.#countsOnce(node, status)
-    this.#balancersAgree()
+  }
+
+  helperStepped({ node, input, output }: NodeStep): void {
+    if (!this.#balancers.includes(node)) return
+    for (const one of input.inputs) {
+      if (one.kind === 'start') this.#dispatches.set(node, new Map())
+      const body = one.kind === 'message' ? readBody(one.message) : undefined
+      if (body?.type === 'job') this.#dispatchOf(node, body).requests.add(String(body.id))
+    }
+    this.#balancerAgrees(node)
+    for (const { to, message } of output.send) {
+      const body = readBody(message)
+      if (body?.type !== 'job') continue
+      const { requests, servers } = this.#dispatchOf(node, body)
+      servers.set(String(body.id), to)
+      if (servers.size > requests.size * this.#tries)
+        throw new Violation('bounded retries', `${node} tried ${body.name} ${servers.size} times, and tries is ${this.#tries}`)
+      if ([...servers.values()].filter((server) => server === to).length > requests.size)
+        throw new Violation('bounded retries', `${node} tried ${body.name} at ${to} again`)
+    }
+  }
+
+  #dispatchOf(balancer: EndpointId, { name }: Body): Dispatch {
+    const all = this.#dispatches.get(balancer)
+    const dispatch = all?.get(String(name)) ?? { requests: new Set(), servers: new Map() }
+    all?.set(String(name), dispatch)
+    return dispatch
   }
 
   /** The client heard how its job ended. */
@@ -108,15 +146,13 @@ export class JobsMonitor implements Monitor {
   }
 
   /** Each job that a balancer has waits there, or is open at one server. */
-  #balancersAgree(): void {
-    for (const id of this.#balancers) {
-      const balancer = readBalancer(this.#look(id, { what: 'status' }))
-      if (balancer === null) continue
-      const { jobs, waiting } = balancer
-      const open = openAt(balancer)
-      if (jobs !== waiting + open)
-        throw new Violation('counts agree', `${id} has ${jobs} jobs, and counts ${waiting} as waiting and ${open} as open at servers`)
-    }
+  #balancerAgrees(id: EndpointId): void {
+    const balancer = readBalancer(this.#look(id, { what: 'status' }))
+    if (balancer === null) return
+    const { jobs, waiting } = balancer
+    const open = openAt(balancer)
+    if (jobs !== waiting + open)
+      throw new Violation('counts agree', `${id} has ${jobs} jobs, and counts ${waiting} as waiting and ${open} as open at servers`)
   }
 
   leaving(): void {}

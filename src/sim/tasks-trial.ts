@@ -9,11 +9,15 @@ import { findBuiltIn, runHere } from '../modes/mapreduce/functions.ts'
 import type { Mode } from '../modes/mode.ts'
 import { Violation } from './monitor.ts'
 import { defaultSettings, drawFaults, drawNetwork, drawPace, HELPER_FAULTS, type Scenario, type ScenarioChanges } from './scenario.ts'
+import type { ScriptedFault } from './scripted-fault.ts'
+import { quickRestart, shuffleCut, tableLosses } from './tasks-faults.ts'
 import { TasksMonitor } from './tasks-invariants.ts'
 import type { Ask, Script, Stage, Trial } from './trial.ts'
 
 const FLOOR_OPS = 4
 const SETTLE_US = 60 * SECOND
+/** Longer than the run: a job that hangs is then still open at the end, where a timeout would hide it. */
+const PATIENT_US = 600 * SECOND
 const WORDS = ['aba', 'abc', 'cd', 'b', 'dada', 'ecce', 'zz'] as const
 
 export function drawTasksTrial(mode: Mode, seed: number, changes: ScenarioChanges): Trial {
@@ -42,7 +46,12 @@ function drawScenario(mode: Mode, seed: number): Scenario {
     preset: `${coordinator === 'raft' ? 'three coordinators' : 'one coordinator'}`,
     network: drawNetwork(random),
     syncUs: [50, 2 * MS],
-    faults: { ...drawFaults(random), wipe: 0, ...Object.fromEntries(helperFaults) },
+    faults: {
+      ...drawFaults(random),
+      wipe: 0,
+      ...Object.fromEntries(helperFaults),
+      'helper-wipe': coordinator === 'one' ? random.between(0, 1) : 0,
+    },
     fewestMembers: size,
     endsLeavers: 0,
     wipes: 0,
@@ -53,7 +62,7 @@ function drawScenario(mode: Mode, seed: number): Scenario {
     mostChaosUs: 60 * SECOND,
     timerLateUs: random.pick([0, 200, 2 * MS]),
     thinkUs: random.pick([2 * MS, 40 * MS]),
-    timeoutUs: random.pick([3 * SECOND, 10 * SECOND]),
+    timeoutUs: random.pick([SECOND, 3 * SECOND, PATIENT_US, PATIENT_US]),
   }
 }
 
@@ -62,11 +71,17 @@ class TasksTrial implements Trial, Script {
   readonly monitor: TasksMonitor
   readonly script: Script = this
   readonly floorOps = FLOOR_OPS
+  readonly aimedFaults: readonly ScriptedFault[]
   readonly #pending = new Map<EndpointId, Ask>()
 
   constructor(scenario: Scenario) {
     this.scenario = scenario
-    this.monitor = new TasksMonitor(coordinatorIds(scenario.settings.coordinator === 'raft' ? 'raft' : 'one'))
+    this.monitor = new TasksMonitor(
+      coordinatorIds(scenario.settings.coordinator === 'raft' ? 'raft' : 'one'),
+      scenario.settings.backups === 'on',
+    )
+    const random = seeded(`${scenario.seed}/task-faults`)
+    this.aimedFaults = [tableLosses, [quickRestart], [shuffleCut]].flatMap((faults) => (random.chance(0.5) ? faults : []))
   }
 
   get about(): string {

@@ -264,7 +264,8 @@ export class OnRaft implements Machine, Keeper {
     const { type, request, attempt } = (raw ?? {}) as Readonly<Record<string, unknown>>
     if (type !== 'change' || typeof request !== 'string' || typeof attempt !== 'number') return
     const refusal: NodeReply = { type: 'refusal', request, attempt, code: 'no-leader', definite: true, term: 0, leader: null, life: 1 }
-    this.#output.send.push({ to: from, message: refusal })
+    const message = this.#node.lostIn > 0 ? { ...refusal, lostDisk: true } : refusal
+    this.#output.send.push({ to: from, message })
   }
 
   // -- what the decider asks for

@@ -2,9 +2,12 @@
  * Questions to other endpoints. A question is asked again until it is answered, or until the other one has been silent for too long. Each names the
  * life of the other one that it is for: a late copy of it must do nothing after a restart.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { Timers } from '../timers.ts'
 import type { Body } from './messages.ts'
+import { situations } from './situations.ts'
 
 interface Waiting {
   readonly to: EndpointId
@@ -69,7 +72,10 @@ export class Asks {
   /** To the life that the other one has now. It may have had the question in the one before. */
   #retell(id: string, waiting: Waiting, life: number): void {
     if (!Number.isSafeInteger(life) || life <= (waiting.life ?? 0)) return
-    if (waiting.life !== null) waiting.isUnsure = true
+    if (waiting.life !== null) {
+      reached(situations.restartedUnderRequest)
+      waiting.isUnsure = true
+    }
     waiting.life = life
     this.#lives.set(waiting.to, Math.max(life, this.#lives.get(waiting.to) ?? 0))
     waiting.callOff()

@@ -1,6 +1,8 @@
 /** A load balancer. It knows the servers only by what it sent to them and heard from them; other balancers it does not know at all. */
+
 import type { Control, EndpointId, InspectQuery } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
+import { reached } from '../../machine/situations.ts'
 import { SECOND } from '../../machine/time.ts'
 import { DisklessMachine } from '../diskless.ts'
 import type { HelperRoleOptions } from '../mode.ts'
@@ -8,15 +10,14 @@ import { Asks } from './asks.ts'
 import { type Bug, readBug } from './bugs.ts'
 import { Inbox, type Ticket } from './inbox.ts'
 import { type Body, type Job, type Reply, readBody, readReply } from './messages.ts'
-import { Chooser } from './policies.ts'
+import { Chooser, withSample } from './policies.ts'
 import { LiveOptions } from './settings.ts'
+import { situations } from './situations.ts'
 
 /** More jobs at one balancer are refused. */
 const MOST_JOBS = 2_000
 /** A failed job counts as open for so long, where failures count. */
 const FAILURE_COUNTS_US = SECOND
-/** How much the newest answer weighs in the average of a server. */
-const NEWEST = 0.2
 
 interface Task extends Job {
   readonly ticket: Ticket
@@ -36,6 +37,8 @@ interface Peer {
   /** What it told last. */
   told: number
   latencyUs: number | null
+  /** When its last job ended, in whatever way. */
+  lastEndUs: number
   isSilent: boolean
 }
 
@@ -70,6 +73,7 @@ export class Balancer extends DisklessMachine {
   #done = 0
   #notDone = 0
   #retried = 0
+  #stopAskingLoads: () => void = () => undefined
 
   constructor({ id, nodes, settings, bug, random }: HelperRoleOptions) {
     super()
@@ -79,7 +83,7 @@ export class Balancer extends DisklessMachine {
     this.#random = random
     this.#peers = nodes.map((node, place) => ({
       ...{ id: node, place, open: 0, failures: 0, told: 0 },
-      ...{ latencyUs: null, isSilent: false },
+      ...{ latencyUs: null, lastEndUs: 0, isSilent: false },
     }))
     this.#chooser = new Chooser(nodes.length, random)
   }
@@ -107,12 +111,15 @@ export class Balancer extends DisklessMachine {
       send: (to, body) => this.#send(to, body),
     })
     this.#inbox = new Inbox(life, (to, body) => this.#send(to, body))
+    for (const peer of this.#peers) peer.lastEndUs = this.nowUs
     this.#askLoads()
   }
 
   protected override control(control: Control): void {
     if (control.type !== 'set') return
     this.#options.set(control.name, control.value)
+    // Otherwise old loads would count until the old interval is over.
+    if (control.name === 'counts' || control.name === 'told-every') this.#askLoads()
     this.#handOut()
   }
 
@@ -120,6 +127,7 @@ export class Balancer extends DisklessMachine {
     const body = readBody(raw)
     if (body === undefined) return
     const peer = this.#peers.find(({ id }) => id === from)
+    if (peer?.isSilent === true) reached(situations.serverBack)
     if (peer !== undefined) peer.isSilent = false
     if (this.#asks?.receive(from, body) !== false) {
       this.#handOut()
@@ -163,7 +171,11 @@ export class Balancer extends DisklessMachine {
       const able = awake.length > 0 ? awake : left
       const { policy, slots } = this.#options.now
       const free = policy === 'pull' ? able.filter(({ open, failures }) => open + failures < slots) : able
-      if (free.length === 0 && able.length > 0) return
+      if (free.length === 0 && able.length > 0) {
+        reached(situations.pullWaits)
+        return
+      }
+      if (awake.length === 0) reached(situations.onlySilentLeft)
       this.#queue.shift()
       const chosen = this.#chooser.choose(free.map(this.#candidate), this.#options.now)
       const peer = free.find(({ id }) => id === chosen?.id)
@@ -172,19 +184,21 @@ export class Balancer extends DisklessMachine {
     }
   }
 
-  readonly #candidate = ({ id, place, open, failures, told, latencyUs }: Peer) => ({
-    ...{ id, place, latencyUs },
+  readonly #candidate = ({ id, place, open, failures, told, latencyUs, lastEndUs }: Peer) => ({
+    ...{ id, place, latencyUs, idleUs: open > 0 ? 0 : this.nowUs - lastEndUs },
     open: (this.#options.now.counts === 'told' ? told : open) + failures,
   })
 
   #pass(task: Task, peer: Peer): void {
     const sinceUs = this.nowUs
+    const { idleUs } = this.#candidate(peer)
     task.tried.add(peer.id)
     peer.open++
     const { name, workUs } = task
     this.#asks?.ask(peer.id, { type: 'job', name, workUs }, (answer, isUnsure) => {
       const reply = answer === null ? undefined : readReply(answer)
       if (reply !== undefined || this.#bug !== 'count-leaks') peer.open--
+      peer.lastEndUs = this.nowUs
       if (task.isOver) return
       task.isUnsure ||= isUnsure && reply?.type !== 'done'
       if (reply === undefined) this.#isSilent(peer)
@@ -192,8 +206,7 @@ export class Balancer extends DisklessMachine {
         this.#failed(task, peer, reply ?? { code: 'no-server', why: `${peer.id} does not answer` })
         return
       }
-      const tookUs = this.nowUs - sinceUs
-      peer.latencyUs = peer.latencyUs === null ? tookUs : peer.latencyUs * (1 - NEWEST) + tookUs * NEWEST
+      peer.latencyUs = withSample(peer.latencyUs, this.nowUs - sinceUs, idleUs)
       this.#done++
       this.#end(task, reply)
     })
@@ -201,6 +214,7 @@ export class Balancer extends DisklessMachine {
 
   #failed(task: Task, peer: Peer, reason: Pick<Extract<Reply, { type: 'not-done' }>, 'code' | 'why'>): void {
     if (reason.code === 'failed' && this.#options.now.countsFailures) {
+      reached(situations.failureCounted)
       peer.failures++
       this.timers.after(FAILURE_COUNTS_US, () => {
         peer.failures--
@@ -212,9 +226,11 @@ export class Balancer extends DisklessMachine {
       return
     }
     if (task.tried.size >= Math.min(this.#options.now.tries, this.#peers.length)) {
+      reached(situations.triesExhausted)
       this.#refuse(task, reason)
       return
     }
+    reached(situations.jobRetried)
     this.#retried++
     this.#queue.unshift(task)
     this.#handOut()
@@ -223,6 +239,7 @@ export class Balancer extends DisklessMachine {
   /** It is passed over until it answers again. */
   #isSilent(peer: Peer): void {
     if (peer.isSilent) return
+    reached(situations.serverSilent)
     peer.isSilent = true
     const ping = (): void => {
       if (!peer.isSilent) return
@@ -233,6 +250,7 @@ export class Balancer extends DisklessMachine {
   }
 
   #refuse(task: Task, { code, why }: Pick<Extract<Reply, { type: 'not-done' }>, 'code' | 'why'>): void {
+    if (task.isUnsure) reached(situations.unsureRefusal)
     this.#notDone++
     this.#end(task, { type: 'not-done', code, why, maybe: task.isUnsure && this.#bug !== 'sure-of-silence' })
   }
@@ -252,7 +270,8 @@ export class Balancer extends DisklessMachine {
           if (typeof answer?.load === 'number') peer.told = answer.load
         })
       }
-    this.timers.after(toldEveryUs, () => this.#askLoads())
+    this.#stopAskingLoads()
+    this.#stopAskingLoads = this.timers.after(toldEveryUs, () => this.#askLoads())
   }
 
   #send(to: EndpointId, body: Body): void {

@@ -1,7 +1,9 @@
 /** The client role: it gives a job to a balancer, and to the next one if that is silent. With `via` it can ask a server itself. */
+
 import { unreachable } from '../../machine/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
+import { reached } from '../../machine/situations.ts'
 import { parseDuration } from '../../machine/units.ts'
 import { DisklessMachine } from '../diskless.ts'
 import { coordinatorIds } from '../mapreduce/coordinator-ids.ts'
@@ -11,6 +13,7 @@ import { Asks } from './asks.ts'
 import { balancerIds } from './balancer-ids.ts'
 import { type Body, readBody, readReply } from './messages.ts'
 import { LiveOptions } from './settings.ts'
+import { situations } from './situations.ts'
 
 interface Pending {
   readonly operation: Operation
@@ -135,6 +138,7 @@ export class JobsClient extends DisklessMachine {
       pending.isUnsure ||= isUnsure
       const reply = answer === null ? undefined : readReply(answer)
       if (reply === undefined) {
+        reached(situations.balancerFailover)
         this.#first++
         this.#try(pending)
       } else if (reply.type === 'done') {

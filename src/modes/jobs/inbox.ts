@@ -1,7 +1,10 @@
 /** Jobs that come in at a server or a balancer. A job that its asker repeats counts once, and gets the answer that it got before. */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { BoundedMap } from '../bounded-map.ts'
 import { type Body, type Job, type Reply, readJob } from './messages.ts'
+import { situations } from './situations.ts'
 
 /** Of the newest answers so many are known, in case one was lost. */
 const MOST_ANSWERS = 8_192
@@ -37,9 +40,13 @@ export class Inbox {
     }
     const name = `${from} ${id}`
     const answer = this.#answered.get(name)
-    if (this.#remembers && answer !== undefined) this.#send(from, { ...answer, re: id })
-    else if (this.#remembers && this.#inHand.has(name)) this.#send(from, { type: 'got', re: id })
-    else {
+    if (this.#remembers && answer !== undefined) {
+      reached(situations.repeatAnswered)
+      this.#send(from, { ...answer, re: id })
+    } else if (this.#remembers && this.#inHand.has(name)) {
+      reached(situations.repeatInProgress)
+      this.#send(from, { type: 'got', re: id })
+    } else {
       this.#inHand.add(name)
       return { ...job, ticket: { from, id } }
     }

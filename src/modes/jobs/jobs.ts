@@ -6,6 +6,7 @@ import { OnRaft } from '../council/on-raft.ts'
 import { Coordinator } from '../mapreduce/coordinator.ts'
 import { coordinatorIds } from '../mapreduce/coordinator-ids.ts'
 import { pictureOf } from '../mapreduce/picture.ts'
+import { situations as taskSituations } from '../mapreduce/situations.ts'
 import { commands, deciding, describe, keySubjects, subjects as taskSubjects } from '../mapreduce/view.ts'
 import type { ClusterPort, Mode } from '../mode.ts'
 import { Balancer } from './balancer.ts'
@@ -17,6 +18,7 @@ import { liveChecks } from './live-checks.ts'
 import { predict } from './predict.ts'
 import { Server } from './server.ts'
 import { LiveOptions, readOptions, refuse, settings } from './settings.ts'
+import { situations } from './situations.ts'
 import { face, readServer, subjects, summarize } from './view.ts'
 
 function coordinators({ settings: given }: ClusterPort): readonly EndpointId[] {
@@ -31,6 +33,7 @@ export const jobs: Mode = {
   banner: { claim: 'share the work', tries: ['job photo', 'load start', 'set policy=least'] },
   glossary,
   bugs,
+  situations: [...Object.values(situations), ...Object.values(taskSituations)],
   operations: ['job'],
   loadMix: { job: 100 },
   dataCommands: [
@@ -83,7 +86,7 @@ export const jobs: Mode = {
     if (options.id.startsWith('b')) return new Balancer(options)
     const make: MakeDecider = (keeper) => new Coordinator(options, keeper, new LiveOptions(options.settings))
     const helpers = coordinatorIds(readOptions(options.settings).coordinator)
-    return helpers.length === 1 ? new Alone(make, false) : new OnRaft({ ...options, helpers }, make)
+    return helpers.length === 1 ? new Alone(make, false) : new OnRaft({ ...options, helpers }, make, true)
   },
   refuse,
   predict,

@@ -1,6 +1,7 @@
 /** How a balancer chooses among servers. Each choice goes by what this balancer knows, and by nothing else. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
+import { SECOND } from '../../machine/time.ts'
 import { eachHas, type JobsOptions } from './settings.ts'
 
 export interface Candidate {
@@ -11,6 +12,23 @@ export interface Candidate {
   readonly open: number
   /** How long its newest jobs took on average, the waiting included; null: none has been answered yet. */
   readonly latencyUs: number | null
+  /** How long this balancer has had no job open at it; 0 while it has one. */
+  readonly idleUs: number
+}
+
+/** The time constant with which old latency samples decay. */
+const DECAY_US = SECOND
+/** The least weight of the newest sample in the average of a server. */
+const NEWEST = 0.2
+
+function decay(idleUs: number): number {
+  return Math.exp(-idleUs / DECAY_US)
+}
+
+/** The moving average with one more sample. The longer the server was idle before this job, the less its old average weighs. */
+export function withSample(averageUs: number | null, sampleUs: number, idleUs: number): number {
+  const old = (1 - NEWEST) * decay(idleUs)
+  return averageUs === null ? sampleUs : averageUs * old + sampleUs * (1 - old)
 }
 
 /** One full turn, as places in the list of servers. Weights 3 and 1: 0 0 0 1, or smooth 0 0 1 0, as nginx has it. */
@@ -93,10 +111,13 @@ export class Chooser {
     return second.open < first.open ? second : first
   }
 
-  /** A server that has not answered yet is taken to be as fast as the others are on average. */
+  /**
+   * A server that has not answered yet is taken to be as fast as the others are on average. The latency of an idle server decays towards zero, so
+   * each one is tried again at some time. That of a busy one does not, or a server that hangs would attract all jobs.
+   */
   #fastest(among: readonly Candidate[]): Candidate {
     const known = among.flatMap(({ latencyUs }) => latencyUs ?? [])
     const mean = known.length === 0 ? 1 : known.reduce((sum, us) => sum + us, 0) / known.length
-    return this.#lowest(among, ({ latencyUs, open }) => (latencyUs ?? mean) * (open + 1))
+    return this.#lowest(among, ({ latencyUs, idleUs, open }) => (latencyUs ?? mean) * decay(idleUs) * (open + 1))
   }
 }

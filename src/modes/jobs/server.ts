@@ -2,8 +2,10 @@
  * A server: jobs wait in its queue, and it does one after the other, or `slots` at the same time. Nothing of it is on a disk. Tasks of larger jobs come
  * from the coordinator, and it does them beside its queue.
  */
+
 import type { Control, EndpointId, InspectQuery, Output, StepInput } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
+import { reached } from '../../machine/situations.ts'
 import { MS, SECOND } from '../../machine/time.ts'
 import { DisklessMachine } from '../diskless.ts'
 import { ByHost } from '../mapreduce/by-host.ts'
@@ -15,6 +17,7 @@ import { type Bug, readBug } from './bugs.ts'
 import { Inbox, type Ticket } from './inbox.ts'
 import { type Body, type Job, type RefusalCode, type Reply, readBody } from './messages.ts'
 import { eachHas, LiveOptions } from './settings.ts'
+import { situations } from './situations.ts'
 
 /** A timer that fires late takes no time from the next job. One that is later by more: the process stood still, and no work was done. */
 const LATE_US = 50 * MS
@@ -131,9 +134,11 @@ export class Server extends DisklessMachine {
     if (job == null) return
     const { queue, slots, broken } = this.#options.now
     if (broken.includes(this.#id)) {
+      reached(situations.jobFailed)
       this.#failed++
       this.#refuse(job.ticket, 'failed', `the job failed on ${this.#id}`)
     } else if (this.#running.length >= slots && this.#waiting.length >= queue && this.#bug !== 'no-bound') {
+      reached(situations.queueFull)
       this.#refused++
       this.#refuse(job.ticket, 'overloaded', `${queue} jobs wait at ${this.#id} already`)
     } else {

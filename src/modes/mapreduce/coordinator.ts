@@ -1,17 +1,22 @@
 /**
  * The coordinator gives tasks to workers, one job after the other. It hears from each worker while a job runs; what a silent one did, and what maps it
- * had done, somebody else does again. Its table is kept, so whoever decides after it goes on from there.
+ * had done, somebody else does again. Its table is kept, so whoever decides after it goes on from there. If the
+ * table is lost, the client's next request starts the job again as a new execution.
  */
-import type { EndpointId, Message } from '../../machine/contract.ts'
+
+import type { EndpointId } from '../../machine/contract.ts'
 import { byNumber, isNode } from '../../machine/ids.ts'
+import type { Random } from '../../machine/random.ts'
+import { reached } from '../../machine/situations.ts'
 import { SECOND } from '../../machine/time.ts'
 import { BoundedMap } from '../bounded-map.ts'
 import type { Decider, Keeper } from '../council/decider.ts'
 import { fits, MAX_VALUE_BYTES } from '../limits.ts'
 import type { HelperRoleOptions } from '../mode.ts'
-import { type Ended, type JobState, parseForCoordinator, type ToClient, type ToCoordinator } from './messages.ts'
+import { type Ended, parseForCoordinator, type ToClient, type ToCoordinator, type ToWorker } from './messages.ts'
 import { ordersFor, resultOf } from './orders.ts'
 import { pictureOf } from './picture.ts'
+import { situations } from './situations.ts'
 import { type CoordinatorStatus, statusOf } from './status.ts'
 import { type Attempt, isDone, type JobSpec, type Kind, type Task, TaskTable } from './task-table.ts'
 import { Workers } from './workers.ts'
@@ -27,6 +32,8 @@ export interface CoordinatorOptions {
 /** A client asks four times in `silence`. Nobody waits for a job that was not asked for so long, as a part of `silence`. */
 const FORGOTTEN = 10
 const MOST_DROPPED = 1_000
+/** The results of so many jobs are remembered, for clients whose answer was lost before the next job began. */
+const MAX_RESULTS = 64
 /** How often people hear how far a long job is. */
 const PROGRESS_US = 5 * SECOND
 /** A task gets a second worker when it takes so many times as long as the longest one of its kind that is done. */
@@ -36,6 +43,7 @@ export class Coordinator implements Decider {
   readonly #servers: readonly EndpointId[]
   readonly #bug: string
   readonly #keeper: Keeper
+  readonly #random: Random
   readonly #options: CoordinatorOptions
   #table: TaskTable | null = null
   #isChanged = false
@@ -46,6 +54,12 @@ export class Coordinator implements Decider {
   /** Those that have to hear something now, not only at the next call. */
   readonly #toTell = new Set<EndpointId>()
   #over = new Map<EndpointId, number[]>()
+  /** The execution that each worker has to drop, as its report showed. */
+  readonly #stale = new Map<EndpointId, string>()
+  /** The last execution that this process ended. */
+  #retired: string | null = null
+  /** By request. */
+  #results = new BoundedMap<string, ToClient>(MAX_RESULTS)
   #client: EndpointId | null = null
   #answers: { readonly to: EndpointId; readonly message: ToClient }[] = []
   /** Their clients do not wait any more. What they asked may still be on its way. */
@@ -58,11 +72,12 @@ export class Coordinator implements Decider {
   #doneBefore = 0
   #toldUs = 0
 
-  constructor({ nodes, bug }: Pick<HelperRoleOptions, 'nodes' | 'bug'>, keeper: Keeper, options: CoordinatorOptions) {
+  constructor({ nodes, bug, random }: Pick<HelperRoleOptions, 'nodes' | 'bug' | 'random'>, keeper: Keeper, options: CoordinatorOptions) {
     this.#servers = [...nodes].sort(byNumber)
     this.#workers = new Workers(this.#servers)
     this.#bug = bug
     this.#keeper = keeper
+    this.#random = random
     this.#options = options
   }
 
@@ -71,8 +86,17 @@ export class Coordinator implements Decider {
     this.#nowUs = nowUs
   }
 
-  begin(kept: string | null, _forgot: boolean): void {
+  begin(kept: string | null, forgot: boolean): void {
     this.#table = TaskTable.read(kept)
+    if (this.#running !== null) reached(situations.jobResumed)
+    if (forgot) {
+      reached(situations.tableLost)
+      for (const id of this.#servers) this.#toTell.add(id)
+    }
+    // What this process decided in an earlier term may never have been committed.
+    this.#retired = null
+    this.#results = new BoundedMap(MAX_RESULTS)
+    this.#stale.clear()
     this.#client = null
     this.#answers = []
     this.#askedUs = this.#nowUs
@@ -125,8 +149,15 @@ export class Coordinator implements Decider {
     const { request } = spec
     if (this.#dropped.get(request) === true) return
     if (this.#table?.spec.request !== request) {
+      const result = this.#results.get(request)
+      if (result !== undefined) {
+        reached(situations.resultRepeated)
+        this.#answers.push({ to: client, message: result })
+        return
+      }
       if (this.#running !== null) {
-        this.#answer(client, request, 'waiting', 'another job runs')
+        reached(situations.jobQueued)
+        this.#answers.push({ to: client, message: { ...this.#told(this.#running), request, execution: null, why: 'another job runs' } })
         return
       }
       this.#start(spec)
@@ -137,7 +168,11 @@ export class Coordinator implements Decider {
   }
 
   #start(spec: JobSpec): void {
-    this.#table = new TaskTable(spec)
+    reached(situations.jobStarted)
+    if (this.#table !== null) this.#results.keep(this.#table.spec.request, this.#told(this.#table))
+    // The name is random, because a counter would be lost with the disk. Each incarnation has its own random stream.
+    const part = (): string => this.#random.between(0, 0xffffffff).toString(36)
+    this.#table = new TaskTable(spec, `${part()}-${part()}`)
     this.#isChanged = true
     this.#goOn()
     this.#keeper.emit('job-begins', { job: spec.functions, maps: spec.lines?.length ?? 0, reduces: spec.reducers })
@@ -145,6 +180,8 @@ export class Coordinator implements Decider {
 
   /** Nobody waits for it. Whoever asks for it again gets it done from the beginning. */
   #stop(): void {
+    reached(situations.jobCancelled)
+    this.#retired = this.#table?.execution ?? null
     this.#table = null
     this.#client = null
     this.#isChanged = true
@@ -160,37 +197,43 @@ export class Coordinator implements Decider {
   }
 
   #ended(): void {
+    this.#retired = this.#table?.execution ?? null
     this.#isChanged = true
     for (const id of this.#servers) this.#toTell.add(id)
     this.#tellClient()
   }
 
   #tellClient(): void {
-    const table = this.#table
-    if (table === null || this.#client === null) return
-    const { request } = table.spec
-    if (table.failure !== null) this.#answer(this.#client, request, 'failed', table.failure)
-    else if (table.isDone) this.#answer(this.#client, request, 'done', '', resultOf(table))
-    else this.#answer(this.#client, request, 'waiting', 'its tasks are not done')
+    if (this.#table !== null && this.#client !== null) this.#answers.push({ to: this.#client, message: this.#told(this.#table) })
   }
 
-  #answer(to: EndpointId, request: string, state: JobState, why: string, value = ''): void {
-    const { runs, tasks, pairs } = this.status
-    const counts = { runs, tasks: tasks.length, pairs }
-    this.#answers.push({ to, message: { type: 'job-told', request, state, why, value, counts } })
+  /** How the job stands, for its client. */
+  #told(table: TaskTable): ToClient {
+    const { runs, tasks, pairs } = statusOf('coordinator', table, null)
+    const { spec, execution, failure } = table
+    const told = { type: 'job-told', request: spec.request, execution, value: '', counts: { runs, tasks: tasks.length, pairs } } as const
+    if (failure !== null) return { ...told, state: 'failed', why: failure }
+    if (table.isDone) return { ...told, state: 'done', why: '', value: resultOf(table) }
+    return { ...told, state: 'waiting', why: 'its tasks are not done' }
   }
 
   // -- workers
 
   #hear(from: EndpointId, report: Report): void {
-    if (!this.#workers.hears(from, report.life, this.#nowUs)) return
-    const table = this.#running
-    if (table === null || report.request !== table.spec.request) {
-      // It still works for a job that is over.
-      if (table === null && report.request !== null) this.#toTell.add(from)
+    if (!this.#workers.hears(from, report.life, this.#nowUs)) {
+      reached(situations.staleReport)
       return
     }
-    this.#lose(from, (life) => life < report.life, 'has started again')
+    const table = this.#running
+    if (table === null || report.execution !== table.execution) {
+      if (report.execution === null) return
+      // An execution is kept before any worker hears of it, so one that does not run now will never run again.
+      reached(situations.executionRetired)
+      this.#stale.set(from, report.execution)
+      this.#toTell.add(from)
+      return
+    }
+    if (this.#lose(from, (life) => life < report.life, 'has started again')) reached(situations.workerRestarted)
     for (const ended of report.ended) this.#end(table, { from, life: report.life }, ended)
     for (const attempt of report.missing) this.#isMissing(table, from, attempt)
   }
@@ -205,7 +248,9 @@ export class Coordinator implements Decider {
       return
     }
     this.#isChanged = true
+    if (attempt.state === 'lost' && !isDone(task)) reached(situations.lostAttemptWins)
     if (!table.finish(task, attempt, output)) {
+      reached(situations.lateAttempt)
       // The known-bad variant gives no final name to what a task made: whoever comes later writes into the same place.
       if (this.#bug === 'no-rename') task.output = `${task.output ?? ''}${output ?? ''}`
       attempt.state = 'lost'
@@ -220,9 +265,11 @@ export class Coordinator implements Decider {
         this.#isOver(other)
       }
     if (task.kind === 'cut') table.addMaps(Number(output))
+    if (task.kind === 'map') reached(situations.mapDone)
     // Whoever reduces may wait for it.
     if (task.kind === 'map') for (const { attempts } of table.of('reduce')) for (const { worker } of attempts) this.#toTell.add(worker)
     if (!table.isOver) return
+    reached(situations.jobDone)
     this.#keeper.emit('job-done', { runs: table.attempts, tasks: table.tasks.length })
     this.#ended()
   }
@@ -239,23 +286,26 @@ export class Coordinator implements Decider {
     if (task?.kind !== 'map' || attempt?.state !== 'done' || this.#bug === 'keep-lost-maps') return
     attempt.state = 'lost'
     this.#isChanged = true
+    reached(situations.outputMissing)
     this.#keeper.emit('output-missing', { task: `${task.kind} ${task.number}`, worker: attempt.worker, by })
   }
 
-  #lose(worker: EndpointId, isGone: (life: number) => boolean, why: string): void {
+  /** True if tasks have to run again. */
+  #lose(worker: EndpointId, isGone: (life: number) => boolean, why: string): boolean {
     const table = this.#running
-    if (table === null) return
+    if (table === null) return false
     if (this.#bug === 'keep-lost-maps') {
       for (const { attempts } of table.tasks)
         for (const one of attempts) if (one.worker === worker && isGone(one.life) && one.state === 'running') one.state = 'lost'
-      return
+      return false
     }
     const again = table.lose(worker, isGone)
-    if (again.length === 0) return
+    if (again.length === 0) return false
     this.#isChanged = true
     if (this.#bug === 'rerun-all') for (const { attempts } of table.tasks) for (const one of attempts) one.state = 'lost'
     const tasks = again.map(({ kind, number }) => `${kind} ${number}`)
     this.#keeper.emit('tasks-lost', { worker, why, tasks: tasks.slice(0, 8), more: Math.max(0, tasks.length - 8) })
+    return true
   }
 
   // -- what it decides
@@ -264,7 +314,8 @@ export class Coordinator implements Decider {
     const { silenceUs } = this.#options.now
     if (this.#running !== null && this.#nowUs - this.#askedUs > FORGOTTEN * silenceUs) this.#stop()
     if (this.#running !== null) {
-      for (const id of this.#workers.silent(this.#nowUs, silenceUs)) this.#lose(id, () => true, 'is silent')
+      for (const id of this.#workers.silent(this.#nowUs, silenceUs))
+        if (this.#lose(id, () => true, 'is silent')) reached(situations.workerSilent)
       this.#giveTasks(this.#running)
       this.#tellPeople()
       if (this.#nowUs - this.#calledUs >= silenceUs / 4) {
@@ -298,6 +349,7 @@ export class Coordinator implements Decider {
       const worker = this.#workers.freeFor(table, task)
       if (worker === null) continue
       this.#give(table, task, worker)
+      reached(situations.backupTask)
       this.#keeper.emit('backup-task', { task: `${task.kind} ${task.number}`, slow: only.worker, worker })
     }
   }
@@ -318,14 +370,19 @@ export class Coordinator implements Decider {
   /** What was decided is kept first. */
   #tellAll(): void {
     if (this.#isChanged) {
-      this.#isChanged = false
       if (this.#table !== null && !fits(this.#table.write(), MAX_VALUE_BYTES)) this.#isTooLong(this.#table)
+      this.#isChanged = false
       this.#keeper.keep(this.#table?.write() ?? 'null')
     }
-    for (const { to, message } of this.#answers) this.#send(to, message)
+    for (const { to, message } of this.#answers) this.#keeper.tell(to, message, false)
     this.#answers = []
     for (const id of this.#toTell) {
-      this.#send(id, ordersFor(this.#running, id, this.#workers.lifeOf(id), this.#over.get(id) ?? []))
+      const orders = ordersFor(this.#running, id, this.#workers.lifeOf(id), this.#over.get(id) ?? [])
+      const stale = this.#stale.get(id)
+      // A deposed coordinator would take its successor's execution for a stale one, so it must be confirmed as the leader first.
+      const message: ToWorker = { ...orders, retired: stale ?? this.#retired }
+      this.#keeper.tell(id, message, stale !== undefined)
+      this.#stale.delete(id)
       this.#over.delete(id)
     }
     this.#toTell.clear()
@@ -335,11 +392,7 @@ export class Coordinator implements Decider {
     table.failure = 'its result is too long for one answer; a job over files can write it to a file'
     for (const task of table.tasks) task.output = null
     this.#answers = []
-    this.#tellClient()
-  }
-
-  #send(to: EndpointId, message: Message): void {
-    this.#keeper.tell(to, message, false)
+    this.#ended()
   }
 
   /** By how long it took until now; null while nothing is done. */

@@ -23,7 +23,7 @@ export interface Order {
   readonly sources: readonly (Source | null)[]
 }
 
-/** The job as its workers have to know it. */
+/** The job as its workers have to know it. Here `request` is the name of the execution, so that two executions never share a file. */
 export type Terms = Omit<JobSpec, 'lines'>
 
 export type ToCoordinator =
@@ -34,7 +34,7 @@ export type ToCoordinator =
   | {
       readonly type: 'report'
       readonly life: number
-      readonly request: string | null
+      readonly execution: string | null
       readonly ended: readonly Ended[]
       readonly missing: readonly number[]
     }
@@ -46,15 +46,25 @@ export interface Ended {
   readonly failure: string | null
 }
 
+export type Orders = {
+  readonly type: 'orders'
+  readonly terms: Terms | null
+  readonly tasks: readonly Order[]
+  readonly over: readonly number[]
+}
+
 export type ToWorker =
-  /** Answered by a report. `over`: attempts that nobody waits for any more. Without `terms` there is no job. */
-  | { readonly type: 'orders'; readonly terms: Terms | null; readonly tasks: readonly Order[]; readonly over: readonly number[] }
+  /**
+   * Answered by a report. `over`: attempts that nobody waits for any more. Without `terms` there is no job. `retired` names an execution that is over
+   * for good: a worker leaves its execution for no other reason, since orders may be late or come from a deposed coordinator.
+   */
+  | (Orders & { readonly retired: string | null })
   /** One worker asks another one for a piece of what a map task made, from this byte on. */
-  | { readonly type: 'fetch'; readonly request: string; readonly attempt: number; readonly piece: number; readonly at: number }
+  | { readonly type: 'fetch'; readonly execution: string; readonly attempt: number; readonly piece: number; readonly at: number }
   /** `size`: of the whole piece; null: this worker does not have it. */
   | {
       readonly type: 'piece'
-      readonly request: string
+      readonly execution: string
       readonly attempt: number
       readonly piece: number
       readonly at: number
@@ -67,6 +77,8 @@ export type JobState = 'waiting' | 'done' | 'failed'
 export interface ToClient {
   readonly type: 'job-told'
   readonly request: string
+  /** Null while the job waits for another one. */
+  readonly execution: string | null
   readonly state: JobState
   readonly why: string
   readonly value: string
@@ -98,18 +110,25 @@ export const parseForCoordinator = messageParser<ToCoordinator>({
   'drop-job': { request: name },
   report: {
     life: isCount,
-    request: maybe(name),
+    execution: maybe(name),
     ended: listOf(object({ attempt: isCount, output: maybe(text), failure: maybe(text) }), 64),
     missing: listOf(isCount, MOST_MAPS),
   },
 })
 
 export const parseForWorker = messageParser<ToWorker>({
-  orders: { terms: maybe(object(TERMS)), tasks: listOf(object(ORDER), 64), over: listOf(isCount, 1_000) },
-  fetch: { request: name, attempt: isCount, piece: isCount, at: isCount },
-  piece: { request: name, attempt: isCount, piece: isCount, at: isCount, bytes, size: maybe(isCount) },
+  orders: { terms: maybe(object(TERMS)), tasks: listOf(object(ORDER), 64), over: listOf(isCount, 1_000), retired: maybe(name) },
+  fetch: { execution: name, attempt: isCount, piece: isCount, at: isCount },
+  piece: { execution: name, attempt: isCount, piece: isCount, at: isCount, bytes, size: maybe(isCount) },
 })
 
 export const parseForClient = messageParser<ToClient>({
-  'job-told': { request: name, state: oneOf(['waiting', 'done', 'failed']), why: text, value: text, counts: object({}) },
+  'job-told': {
+    request: name,
+    execution: maybe(name),
+    state: oneOf(['waiting', 'done', 'failed']),
+    why: text,
+    value: text,
+    counts: object({}),
+  },
 })

@@ -1,13 +1,13 @@
 /** What a worker is told to do, from the table. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { byKey, type Pair, writeResult } from './functions.ts'
-import type { Order, Source, ToWorker } from './messages.ts'
+import type { Order, Orders, Source } from './messages.ts'
 import { type Attempt, doneBy, isDone, type Task, type TaskTable } from './task-table.ts'
 
 /** Null: there is no job. `life`: of the worker, as it was heard last. */
-export function ordersFor(table: TaskTable | null, worker: EndpointId, life: number | null, over: readonly number[]): ToWorker {
+export function ordersFor(table: TaskTable | null, worker: EndpointId, life: number | null, over: readonly number[]): Orders {
   if (table === null) return { type: 'orders', terms: null, tasks: [], over: [] }
-  const { lines: _, ...terms } = table.spec
+  const { lines: _, ...terms } = { ...table.spec, request: table.execution }
   const isIts = (one: Attempt): boolean => one.worker === worker && one.life === life && one.state === 'running'
   const tasks = table.tasks.flatMap((task) => (isDone(task) ? [] : task.attempts.filter(isIts).map((one) => orderOf(table, task, one))))
   return { type: 'orders', terms, tasks, over }

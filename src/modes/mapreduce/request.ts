@@ -1,14 +1,20 @@
 /** A client that wants a job of many tasks: it asks the coordinator again and again until it hears how that ended. */
+
 import type { EndpointId, Operation, OperationResult } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
+import { SECOND } from '../../machine/time.ts'
 import { fits } from '../limits.ts'
 import type { Timers } from '../timers.ts'
 import { builtIn } from './functions.ts'
 import { MOST_MAPS, MOST_REDUCERS, parseForClient, type ToCoordinator } from './messages.ts'
+import { situations } from './situations.ts'
 import type { JobSpec } from './task-table.ts'
 
 /** All lines of a job stand in the coordinator's table, beside what comes of them. */
 const MOST_BYTES = 16_000
 const USUAL_REDUCERS = 2
+/** Coordinators that all lost their disks found a new group well within this time. */
+const FOUNDING_US = 3 * SECOND
 
 export interface RequestOptions {
   readonly spec: JobSpec
@@ -56,6 +62,11 @@ export class Request {
   #heardUs: number
   #callOff: () => void = () => undefined
   #isOver = false
+  /** The execution that it heard of first, and whether there was another one since. */
+  #execution: string | null = null
+  #wasRestarted = false
+  /** Coordinators that say that they lost their disks, and since when each says so. */
+  readonly #lostUs = new Map<EndpointId, number>()
   attempts = 0
 
   constructor(options: RequestOptions) {
@@ -85,21 +96,41 @@ export class Request {
     this.#heardUs = this.#options.timers.nowUs
   }
 
+  /** A Raft group of which a majority lost its disks elects nobody again, so waiting would not help. */
+  #refused(by: EndpointId, hasLostDisk: boolean): void {
+    const { coordinators, timers, end } = this.#options
+    this.#next()
+    if (!hasLostDisk) this.#lostUs.delete(by)
+    else if (!this.#lostUs.has(by)) this.#lostUs.set(by, timers.nowUs)
+    const lost = coordinators.filter((id) => timers.nowUs - (this.#lostUs.get(id) ?? timers.nowUs) >= FOUNDING_US)
+    if (!hasLostDisk || 2 * lost.length <= coordinators.length) return
+    const why = `${lost.join(' and ')} lost their disks, so no coordinator can be elected: wipe and restart all of ${coordinators.join(' ')}`
+    end({ outcome: 'fail', code: 'failed', why })
+  }
+
   receive(from: EndpointId, raw: unknown): void {
     const { coordinators, spec, timers, end } = this.#options
     if (from !== coordinators[this.#turn % coordinators.length]) return
     const told = parseForClient(raw)
     if (told === null) {
       // One that does not decide says so; another one may.
-      if ((raw as { readonly request?: unknown } | null)?.request === spec.request) this.#next()
+      const { request, lostDisk } = (raw ?? {}) as Readonly<Record<string, unknown>>
+      if (request === spec.request) this.#refused(from, lostDisk === true)
       return
     }
     if (told.request !== spec.request) return
     this.#heardUs = timers.nowUs
+    this.#lostUs.clear()
+    this.#execution ??= told.execution
+    if (told.execution !== null && told.execution !== this.#execution) {
+      reached(situations.jobRestarted)
+      this.#wasRestarted = true
+    }
     if (told.state === 'waiting') return
     this.#isOver = true
     const { runs = 0, tasks = 0 } = told.counts
-    if (told.state === 'failed') end({ outcome: 'fail', code: 'failed', why: told.why, node: from })
+    const why = this.#wasRestarted ? `the coordinator lost this job and started it again; then: ${told.why}` : told.why
+    if (told.state === 'failed') end({ outcome: 'fail', code: 'failed', why, node: from })
     else end({ outcome: 'ok', value: told.value, node: from, note: `${tasks} tasks, ${runs} runs`, facts: told.counts })
   }
 }

@@ -14,6 +14,8 @@ export interface CoordinatorStatus {
   readonly job: string | null
   /** The name that its client gave it. */
   readonly request: string | null
+  /** The name of this run of it. */
+  readonly execution: string | null
   readonly state: 'idle' | Kind | 'done' | 'failed'
   readonly failure: string | null
   readonly tasks: readonly TaskRow[]
@@ -26,7 +28,18 @@ export interface CoordinatorStatus {
 }
 
 export function statusOf(role: CoordinatorStatus['role'], table: TaskTable | null, leftUs: number | null): CoordinatorStatus {
-  const none = { role, job: null, request: null, state: 'idle', failure: null, tasks: [], runs: 0, pairs: 0, leftUs } as const
+  const none = {
+    role,
+    job: null,
+    request: null,
+    execution: null,
+    state: 'idle',
+    failure: null,
+    tasks: [],
+    runs: 0,
+    pairs: 0,
+    leftUs,
+  } as const
   if (table === null) return none
   const attempts = table.tasks.flatMap((task) => task.attempts)
   const state = table.failure !== null ? 'failed' : (table.ready[0]?.kind ?? 'done')
@@ -34,6 +47,7 @@ export function statusOf(role: CoordinatorStatus['role'], table: TaskTable | nul
     role,
     job: table.spec.functions,
     request: table.spec.request,
+    execution: table.execution,
     state,
     failure: table.failure,
     tasks: table.tasks.map((task) => ({

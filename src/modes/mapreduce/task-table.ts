@@ -9,7 +9,7 @@ export const KINDS = ['cut', 'map', 'reduce', 'join'] as const
 export type Kind = (typeof KINDS)[number]
 
 export interface Attempt {
-  /** Counted through the whole job, from 1. */
+  /** Counted through one execution of the job, from 1. */
   readonly id: number
   readonly worker: EndpointId
   /** Which of its lives: a restart loses what the one before had. */
@@ -45,18 +45,26 @@ type WrittenTask = readonly [kind: Kind, number: number, attempts: readonly Writ
 
 interface Written {
   readonly spec: JobSpec
+  /** Absent in tables of earlier versions. */
+  readonly execution?: string
   readonly failure: string | null
   readonly tasks: readonly WrittenTask[]
 }
 
 export class TaskTable {
   readonly spec: JobSpec
+  /**
+   * Names this run of the job. A coordinator that no longer knows a job starts it again with attempt 1, so an attempt number means something only
+   * together with this name, which is never used twice.
+   */
+  readonly execution: string
   readonly tasks: Task[] = []
   /** Why it cannot be done; null while it can. */
   failure: string | null = null
 
-  constructor(spec: JobSpec) {
+  constructor(spec: JobSpec, execution = spec.request) {
     this.spec = spec
+    this.execution = execution
     if (spec.lines === null) this.#add('cut', 1)
     else this.addMaps(spec.lines.length)
   }
@@ -137,7 +145,7 @@ export class TaskTable {
   }
 
   write(): string {
-    const { spec, failure } = this
+    const { spec, execution, failure } = this
     const tasks = this.tasks.map(
       ({ kind, number, attempts, output }): WrittenTask => [
         kind,
@@ -146,15 +154,15 @@ export class TaskTable {
         output,
       ],
     )
-    return JSON.stringify({ spec, failure, tasks })
+    return JSON.stringify({ spec, execution, failure, tasks })
   }
 
   /** What `write` made; null for null. */
   static read(text: string | null): TaskTable | null {
     const written = text === null ? null : (JSON.parse(text) as Written | null)
     if (written === null) return null
-    const { spec, failure, tasks } = written
-    const table = new TaskTable(spec)
+    const { spec, execution, failure, tasks } = written
+    const table = new TaskTable(spec, execution)
     table.failure = failure
     table.tasks.length = 0
     for (const [kind, number, attempts, output] of tasks) {

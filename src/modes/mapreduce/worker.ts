@@ -2,9 +2,12 @@
  * A worker does the tasks that the coordinator gives it. What a map task made stays here, in one piece for each reduce task; a reduce task fetches its
  * pieces from the workers that have them. The work itself is done by `Hands`: here in memory, or by the host over files.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { Timers } from '../timers.ts'
 import { type Ended, type Order, parseForWorker, type Terms, type ToCoordinator, type ToWorker } from './messages.ts'
+import { situations } from './situations.ts'
 
 /** How a task ended: what it made, if that is small, or why it cannot be done. */
 export type Outcome = Pick<Ended, 'output' | 'failure'>
@@ -50,6 +53,8 @@ export interface WorkerStatus {
   readonly doing: readonly string[]
   /** Map tasks of which it has what they made. */
   readonly holds: readonly number[]
+  /** The execution of a job that it takes part in. */
+  readonly execution: string | null
 }
 
 export class Worker {
@@ -71,7 +76,11 @@ export class Worker {
 
   get status(): WorkerStatus {
     const doing = [...this.#running.values()].map(({ order: { kind, number } }) => `${kind} ${number}`)
-    return { doing, holds: [...new Set(this.#made.values())].sort((a, b) => a - b) }
+    return { doing, holds: [...new Set(this.#made.values())].sort((a, b) => a - b), execution: this.#execution }
+  }
+
+  get #execution(): string | null {
+    return this.#terms?.request ?? null
   }
 
   start(life: number): void {
@@ -89,9 +98,16 @@ export class Worker {
 
   // -- the coordinator
 
-  #obey({ terms, tasks, over }: Extract<ToWorker, { type: 'orders' }>): void {
-    if (terms?.request !== this.#terms?.request) this.#change(terms)
-    if (terms === null) return
+  #obey({ terms, tasks, over, retired }: Extract<ToWorker, { type: 'orders' }>): void {
+    if (retired === this.#execution) this.#change(null)
+    if (this.#terms === null) this.#change(terms)
+    if (this.#terms === null) return
+    if (terms?.request !== this.#execution) {
+      // Either these orders or this worker is out of date. The coordinator knows which, and answers the report.
+      reached(situations.foreignOrders)
+      this.#report()
+      return
+    }
     for (const attempt of over) {
       this.#ended.delete(attempt)
       this.#over.add(attempt)
@@ -118,9 +134,8 @@ export class Worker {
 
   #report(): void {
     const { coordinators, send } = this.#options
-    const request = this.#terms?.request ?? null
     const report: ToCoordinator = {
-      ...{ type: 'report', life: this.#life, request },
+      ...{ type: 'report', life: this.#life, execution: this.#execution },
       ...{ ended: [...this.#ended.values()], missing: [...this.#missing] },
     }
     // Only one of them decides, and the others do not listen.
@@ -134,6 +149,7 @@ export class Worker {
       ...{ isTaking: false, sinceUs: 0, askedUs: 0 },
     }
     this.#running.set(order.attempt, running)
+    if (order.kind === 'reduce') reached(situations.reduceStarted)
     if (order.kind === 'reduce') this.#fetch(running)
     else this.#work(running)
   }
@@ -169,6 +185,7 @@ export class Worker {
     const [attempt, worker] = source
     const { nowUs } = timers
     if (running.from !== attempt) {
+      if (running.from !== null) reached(situations.sourceChanged)
       running.from = attempt
       running.at = 0
       this.#isNew(running)
@@ -181,7 +198,7 @@ export class Worker {
     running.askedUs = nowUs
     const [piece, { at }] = [order.number - 1, running]
     if (worker === id) this.#hands?.read(attempt, piece, at, (bytes, size) => this.#keep(running, attempt, at, bytes, size))
-    else send(worker, { type: 'fetch', request: this.#terms?.request ?? '', attempt, piece, at })
+    else send(worker, { type: 'fetch', execution: this.#execution ?? '', attempt, piece, at })
   }
 
   #isNew(running: Running): void {
@@ -189,16 +206,16 @@ export class Worker {
     running.askedUs = Number.NEGATIVE_INFINITY
   }
 
-  #give(to: EndpointId, { request, attempt, piece, at }: Extract<ToWorker, { type: 'fetch' }>): void {
+  #give(to: EndpointId, { execution, attempt, piece, at }: Extract<ToWorker, { type: 'fetch' }>): void {
     const { send } = this.#options
     const tell = (bytes: Uint8Array | null, size: number): void =>
-      send(to, { type: 'piece', request, attempt, piece, at, bytes: bytes ?? new Uint8Array(0), size: bytes === null ? null : size })
-    if (request !== this.#terms?.request || !this.#made.has(attempt)) tell(null, 0)
+      send(to, { type: 'piece', execution, attempt, piece, at, bytes: bytes ?? new Uint8Array(0), size: bytes === null ? null : size })
+    if (execution !== this.#execution || !this.#made.has(attempt)) tell(null, 0)
     else this.#hands?.read(attempt, piece, at, tell)
   }
 
-  #got({ request, attempt, piece, at, bytes, size }: Extract<ToWorker, { type: 'piece' }>): void {
-    if (request !== this.#terms?.request) return
+  #got({ execution, attempt, piece, at, bytes, size }: Extract<ToWorker, { type: 'piece' }>): void {
+    if (execution !== this.#execution) return
     for (const running of this.#running.values())
       if (running.order.kind === 'reduce' && running.order.number - 1 === piece)
         this.#keep(running, attempt, at, size === null ? null : bytes, size ?? 0)

@@ -18,7 +18,7 @@ class TaskScene extends Scene {
 
   /** `work`: how long a task takes at each server. */
   constructor(seed: number, bug: string, nodes: readonly EndpointId[], work: string, reducers: number) {
-    const monitor = new TasksMonitor(['q0'])
+    const monitor = new TasksMonitor(['q0'], false)
     super({ mode: jobs, seed, bug, nodes, settings: { work, silence: '300ms', backups: 'off' }, monitor: () => monitor })
     this.#monitor = monitor
     const options = { lines: 'aba abc cd', reducers: String(reducers) }

@@ -76,3 +76,38 @@ test('unequal servers: in turn the slow one falls behind for ever, with weights 
   expect(inTurn).toBeGreaterThan(20 * weighted)
   expect(inTurn).toBeGreaterThan(20 * least)
 })
+
+/** How many jobs each of four servers does in so many seconds at 40 jobs a second. */
+function shares(stage: Stage, seconds: number): readonly number[] {
+  const before = stage.answers.length
+  for (let i = 0; i < 40 * seconds; i++) {
+    stage.ask()
+    stage.run(25)
+  }
+  return ['n1', 'n2', 'n3', 'n4'].map((id) => stage.answers.slice(before).filter(({ value }) => value === id).length)
+}
+
+test.each([2_000, 30_000])('ewma uses all servers again after one job of %i ms', (longMs) => {
+  const stage = new Stage(4, { policy: 'ewma' })
+  stage.servers(1)
+  stage.ask('c0', longMs)
+  stage.run(longMs + 10)
+  expect(Math.min(...shares(stage, 10))).toBeGreaterThanOrEqual(10)
+})
+
+test('ewma avoids a server while it is slow or busy, and returns to it afterwards', () => {
+  const stage = new Stage(4, { policy: 'ewma', work: '20ms,20ms,20ms,200ms' })
+  expect(shares(stage, 10)[3]).toBeLessThan(10)
+  stage.set('work', '20ms')
+  expect(shares(stage, 10)[3]).toBeGreaterThan(40)
+  stage.ask('c0', 20_000)
+  expect(shares(stage, 10).reduce((sum, done) => sum + done)).toBeGreaterThanOrEqual(398)
+})
+
+test('a shorter told-every counts at once', () => {
+  const stage = new Stage(4, { policy: 'least', counts: 'told', 'told-every': '10m' })
+  stage.set('told-every', '10ms')
+  stage.ask('c0', 20_000)
+  stage.run(50)
+  expect(shares(stage, 1).reduce((sum, done) => sum + done)).toBe(40)
+})

@@ -1,4 +1,5 @@
 /** What has to run again when a worker is lost, and what has not. */
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isDone, type Task, TaskTable } from '../../../src/modes/mapreduce/task-table.ts'
 
@@ -42,4 +43,37 @@ test('a job over files is cut first, and has its other tasks then', () => {
   table.addMaps(2)
   expect(names(table.ready)).toEqual(['map 1', 'map 2'])
   expect(names(table.of('join'))).toEqual(['join 1'])
+})
+
+const COMMAND = fc.tuple(fc.constantFrom('begin', 'begin', 'finish', 'finish', 'lose', 'fail'), fc.nat(20), fc.nat(2), fc.string())
+
+/** Applies a command as the coordinator would, and returns what the table answers. */
+function apply(table: TaskTable, [what, n, life, text]: readonly [string, number, number, string]): unknown {
+  const worker = `n${1 + (n % 3)}`
+  const ready = table.ready[n % Math.max(1, table.ready.length)]
+  if (what === 'begin') return ready && { ...table.begin(ready, worker, life) }
+  if (what === 'lose') return names(table.lose(worker, (one) => one <= life))
+  if (what === 'fail' && n === 0) table.failure = text
+  const found = table.find(table.attempts - (n % 3))
+  if (found === null || !table.finish(...found, text)) return false
+  if (found[0].kind === 'cut') table.addMaps(1 + life)
+  return true
+}
+
+test('a table that was stored and read answers all later commands as the original does', () => {
+  const commands = fc.array(COMMAND, { maxLength: 60, size: 'max' })
+  const property = fc.property(fc.boolean(), commands, commands, (hasFiles, before, after) => {
+    const original = new TaskTable(hasFiles ? { ...SPEC, lines: null, files: 'texts', out: 'out' } : SPEC, 'execution')
+    for (const command of before) apply(original, command)
+    const restored = TaskTable.read(original.write()) as TaskTable
+    const answers = (table: TaskTable): unknown => after.map((command) => [apply(table, command), names(table.ready), table.isOver])
+    expect(answers(restored)).toEqual(answers(original))
+    expect(restored).toEqual(original)
+  })
+  fc.assert(property, { seed: 1, numRuns: 100 })
+})
+
+test('a table stored without the name of its execution goes by the name of its request', () => {
+  const { execution: _, ...old } = JSON.parse(new TaskTable(SPEC, 'execution').write())
+  expect(TaskTable.read(JSON.stringify(old))?.execution).toBe(SPEC.request)
 })

@@ -1,0 +1,19 @@
+/** The rare situations that servers, balancers and their clients handle. */
+import { declareSituations } from '../../machine/situations.ts'
+
+export const situations = declareSituations('jobs', {
+  queueFull: 'a server refused a job because its queue was full',
+  jobFailed: 'a job failed on a broken server',
+  failureCounted: 'a balancer counted a failed job as open',
+  jobRetried: 'a balancer tried a job at another server',
+  triesExhausted: 'a balancer gave up on a job after its last try',
+  unsureRefusal: 'a balancer refused a job that a silent server may have done',
+  serverSilent: 'a balancer marked a server as down',
+  serverBack: 'a server that was marked as down answered again',
+  onlySilentLeft: 'a balancer had only servers left that it had marked as down',
+  pullWaits: 'a job waited at the balancer for a free slot',
+  repeatInProgress: 'a request was repeated while its job waited or ran',
+  repeatAnswered: 'a repeated request got the stored answer',
+  restartedUnderRequest: 'a request was sent again to a new incarnation of its receiver',
+  balancerFailover: 'a client turned to another balancer',
+})

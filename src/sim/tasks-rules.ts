@@ -1,0 +1,37 @@
+/** The rules of the coordinator's task table, judged on its status before and after a step. */
+import type { CoordinatorStatus, TaskRow } from '../modes/mapreduce/status.ts'
+import { Violation } from './monitor.ts'
+
+function nameOf({ kind, number }: TaskRow): string {
+  return `${kind} ${number}`
+}
+
+/** `before`: the table of the same execution after this process's last step, or null if it had none. */
+export function checkTable(now: CoordinatorStatus, before: CoordinatorStatus | null, hasBackups: boolean): void {
+  const busy = new Set<string>()
+  for (const task of now.tasks) {
+    const running = task.attempts.filter(([, , , state]) => state === 'running')
+    const done = task.attempts.filter(([, , , state]) => state === 'done')
+    if (done.length > 1) throw new Violation('one attempt counts', `${done.length} attempts at ${nameOf(task)} count as done`)
+    if (running.length > (hasBackups ? 2 : 1))
+      throw new Violation('no needless attempt', `${running.length} attempts at ${nameOf(task)} run at once`)
+    for (const [, worker] of running) {
+      const slot = `${worker} ${task.kind === 'map'}`
+      if (busy.has(slot)) throw new Violation('one task at a time', `${worker} got ${nameOf(task)} while it runs another such task`)
+      busy.add(slot)
+    }
+    const isBegunNow = before !== null && running.some(([id]) => id > before.runs)
+    const openMap = now.tasks.find(({ kind, isDone }) => kind === 'map' && !isDone)
+    if (task.kind === 'reduce' && isBegunNow && openMap !== undefined)
+      throw new Violation('maps come first', `${nameOf(task)} begins, and ${nameOf(openMap)} is not done`)
+  }
+}
+
+/** After a report of this incarnation of a worker, nothing may rest on an earlier one: its tasks and its map outputs are gone. */
+export function checkIncarnation({ tasks, state: jobState }: CoordinatorStatus, worker: string, incarnation: number): void {
+  if (jobState === 'done' || jobState === 'failed') return
+  for (const task of tasks)
+    for (const [, by, life, state] of task.attempts)
+      if (by === worker && life < incarnation && (state === 'running' || (state === 'done' && task.kind === 'map')))
+        throw new Violation('a restart loses tasks', `${nameOf(task)} counts as ${state} at ${worker}, which has restarted since`)
+}

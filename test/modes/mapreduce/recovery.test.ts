@@ -1,0 +1,143 @@
+/** A job ends with the right result, or fails with the reason, whatever its coordinators forget. In virtual time. */
+import { expect, test } from 'vitest'
+import type { EndpointId, Message } from '../../../src/machine/contract.ts'
+import { seeded } from '../../../src/machine/random.ts'
+import { SECOND } from '../../../src/machine/time.ts'
+import type { Keeper } from '../../../src/modes/council/decider.ts'
+import { jobs } from '../../../src/modes/jobs/jobs.ts'
+import { LiveOptions } from '../../../src/modes/jobs/settings.ts'
+import { Coordinator } from '../../../src/modes/mapreduce/coordinator.ts'
+import { coordinatorIds } from '../../../src/modes/mapreduce/coordinator-ids.ts'
+import { Request } from '../../../src/modes/mapreduce/request.ts'
+import { readCoordinator } from '../../../src/modes/mapreduce/status.ts'
+import { type Hands, Worker } from '../../../src/modes/mapreduce/worker.ts'
+import { Timers } from '../../../src/modes/timers.ts'
+import { Scene } from '../../../src/sim/directed/scene.ts'
+import { TasksMonitor } from '../../../src/sim/tasks-invariants.ts'
+
+const TERMS = { request: 'r1', functions: 'count', reducers: 1, combine: false, files: null, out: null }
+const SPEC = { ...TERMS, lines: ['a'] }
+
+function wipedDuringJob(coordinator: 'one' | 'raft', wiped: readonly EndpointId[], tasksDone: number) {
+  const monitor = () => new TasksMonitor(coordinatorIds(coordinator), true)
+  const settings = { coordinator, work: '100ms,200ms,300ms' }
+  const scene = new Scene({ mode: jobs, seed: 1, bug: 'none', nodes: ['n1', 'n2', 'n3'], settings, monitor })
+  const { world } = scene
+  const job = scene.begin('c1', 'job', 'count', 'usual', { options: { lines: 'aba abc cd' }, timeoutMs: 600_000 })
+  const done = () => world.helpers.map((one) => readCoordinator(one.inspect({ what: 'status' }))?.tasks.filter(({ isDone }) => isDone))
+  scene.until('enough tasks were done', () => done().some((tasks) => (tasks?.length ?? 0) >= tasksDone))
+  for (const helper of world.helpers.filter(({ id }) => wiped.includes(id))) {
+    world.crash(helper, false)
+    world.wipe(helper)
+    world.restart(helper)
+  }
+  world.runUntil(world.now() + 10 * SECOND, () => scene.answered(job))
+  return scene.answer(job)
+}
+
+test.each([1, 2, 3, 4, 5])('a job is done again if the task table is lost after %i of 5 tasks', (tasksDone) => {
+  const result = { outcome: 'ok', value: 'a 3, b 2, c 2, d 1' }
+  expect(wipedDuringJob('one', ['q0'], tasksDone)).toMatchObject(result)
+  expect(wipedDuringJob('raft', ['q0', 'q1', 'q2'], tasksDone)).toMatchObject(result)
+})
+
+test.each(['q0', 'q1', 'q2'])('a replicated coordinator survives the loss of the disk of %s', (id) => {
+  expect(wipedDuringJob('raft', [id], 3)).toMatchObject({ outcome: 'ok' })
+})
+
+test('a job fails with the remedy if two of three coordinators lost their disks', () => {
+  const why = 'q0 and q2 lost their disks, so no coordinator can be elected: wipe and restart all of q0 q1 q2'
+  expect(wipedDuringJob('raft', ['q0', 'q2'], 1)).toMatchObject({ outcome: 'fail', why })
+})
+
+test('a failure after the job was started again says so', () => {
+  const results: unknown[] = []
+  const request = new Request({
+    ...{ spec: SPEC, coordinators: ['q0'], timers: new Timers(), silenceUs: () => SECOND },
+    ...{ send: () => undefined, end: (result: unknown) => results.push(result) },
+  })
+  const told = { type: 'job-told', request: 'r1', value: '', counts: {} }
+  request.receive('q0', { ...told, execution: 'first', state: 'waiting', why: '' })
+  request.receive('q0', { ...told, execution: 'second', state: 'failed', why: 'out.txt is there already' })
+  expect(results).toMatchObject([{ why: 'the coordinator lost this job and started it again; then: out.txt is there already' }])
+})
+
+test('late orders do not make a worker delete the files of the running job', () => {
+  const forgotten: string[] = []
+  const nothing = (): void => undefined
+  const hands: Hands = { run: () => nothing, read: nothing, take: nothing, forget: ({ request }) => void forgotten.push(request) }
+  const timers = new Timers()
+  const worker = new Worker({ id: 'n1', coordinators: ['q0'], timers, silenceUs: () => SECOND, handsFor: () => hands, send: nothing })
+  const order = (execution: string | null, retired: string | null): string | null => {
+    worker.receive('q0', { type: 'orders', terms: execution && { ...TERMS, request: execution }, tasks: [], over: [], retired })
+    return worker.status.execution
+  }
+  expect([order('new', null), order('old', null), order(null, 'old'), forgotten]).toEqual(['new', 'new', 'new', []])
+  expect([order('next', 'new'), order(null, 'next'), forgotten]).toEqual(['next', null, ['new', 'next']])
+})
+
+/** A coordinator with one worker, and the log of what it keeps and tells. */
+function alone() {
+  const log: (Message & Record<string, unknown>)[] = []
+  const keeper: Keeper = {
+    ...{ isSafe: true, emit: () => undefined, keep: () => void log.push({ type: 'kept' }) },
+    tell: (_to, message, asDecider) => void log.push({ ...message, asDecider }),
+  }
+  const coordinator = new Coordinator({ nodes: ['n1'], bug: 'none', random: seeded('q0') }, keeper, new LiveOptions({}))
+  coordinator.begin(null, false)
+  let nowUs = 0
+  const step = (from: EndpointId, message: unknown, afterUs = 1): typeof log => {
+    nowUs += afterUs
+    coordinator.at(nowUs)
+    coordinator.receive(from, message)
+    coordinator.decide()
+    return log.splice(0)
+  }
+  const ask = (request: string) => step('c0', { type: 'change', request, attempt: 1, f: 'job', spec: { ...SPEC, request } })
+  const report = (fields: object = {}, afterUs = 1) =>
+    step('n1', { type: 'report', life: 1, execution: coordinator.status.execution, ended: [], missing: [], ...fields }, afterUs)
+  return { coordinator, step, ask, report }
+}
+
+test('only a confirmed leader retires an execution that it does not know', () => {
+  expect(alone().report({ execution: 'unknown' })).toMatchObject([{ type: 'orders', retired: 'unknown', asDecider: true }])
+})
+
+test('the table is kept before a worker hears of its task', () => {
+  const { ask, report } = alone()
+  ask('r1')
+  expect(report()).toMatchObject([{ type: 'kept' }, { type: 'orders', tasks: [{ attempt: 1, kind: 'map' }] }])
+})
+
+test('a client whose answer was lost gets it after the next job has begun', () => {
+  const { ask, report } = alone()
+  ask('r1')
+  report()
+  report({ ended: [{ attempt: 1, output: null, failure: 'map threw' }] })
+  ask('r2')
+  expect(ask('r1')).toMatchObject([{ type: 'job-told', request: 'r1', state: 'failed', why: 'map threw' }])
+})
+
+test('a cancelled job is not started by a late request, and one that nobody asks for is stopped', () => {
+  const { coordinator, step, ask, report } = alone()
+  ask('r1')
+  step('c0', { type: 'drop-job', request: 'r1' })
+  ask('r1')
+  expect(coordinator.status.state).toBe('idle')
+  ask('r2')
+  step('c0', { type: 'drop-job', request: 'r1' })
+  report({}, 9 * SECOND)
+  expect(coordinator.status.state).toBe('map')
+  report({}, 2 * SECOND)
+  expect(coordinator.status.state).toBe('idle')
+})
+
+test('a coordinator that was paused does not blame its workers for the silence', () => {
+  const { coordinator, step, ask, report } = alone()
+  ask('r1')
+  report()
+  step('c0', null, 2 * SECOND)
+  expect(coordinator.status.tasks[0]?.attempts).toEqual([[1, 'n1', 1, 'running']])
+  for (let i = 0; i < 4; i++) step('c0', null, SECOND / 4)
+  expect(coordinator.status.tasks[0]?.attempts).toEqual([[1, 'n1', 1, 'lost']])
+})
