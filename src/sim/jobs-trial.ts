@@ -38,7 +38,7 @@ export function drawJobsTrial(mode: Mode, seed: number, changes: ScenarioChanges
 
 function drawScenario(mode: Mode, seed: number): Scenario {
   const random = seeded(`${seed}/jobs`)
-  const policy = random.pick(POLICIES)
+  const policy = random.pick([...POLICIES, 'pull'])
   const settings = {
     ...defaultSettings(mode),
     policy,

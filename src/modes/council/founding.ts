@@ -35,6 +35,14 @@ export class Founding {
     return lostIn === 0 ? this.#last : { type: 'council-lost', lostIn, heard: [...this.#heard], asks: true }
   }
 
+  /**
+   * The answer of a member that has its disk to one that lost it. `isBlank`: it has never seen a term, so it remembers as little as one without a
+   * disk. That is so after it began anew and restarted before the others had heard of it; they would otherwise wait for ever.
+   */
+  answer(to: EndpointId, { lostIn }: Loss, isBlank: boolean): Loss | null {
+    return isBlank ? { type: 'council-lost', lostIn: 0, heard: [[to, lostIn]], asks: false } : this.#last
+  }
+
   /** True: all have lost their disks, and it may begin anew. */
   hear(from: EndpointId, { lostIn, heard }: Loss, ownLoss: number): boolean {
     if (ownLoss === 0 || !this.#others.includes(from)) return false

@@ -157,7 +157,9 @@ export class OnRaft implements Machine, Keeper {
       this.#node.beginAnew()
       this.#nodeInputs.push({ kind: 'tick' })
     }
-    const message = lostIn === 0 && loss.asks ? this.#founding.words(0) : null
+    if (lostIn !== 0 || !loss.asks) return true
+    const { term } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const message = this.#founding.answer(from, loss, term === 0)
     if (message !== null) this.#output.send.push({ to: from, message })
     return true
   }

@@ -4,6 +4,7 @@ import type { EndpointId, Message } from '../../../src/machine/contract.ts'
 import { seeded } from '../../../src/machine/random.ts'
 import { SECOND } from '../../../src/machine/time.ts'
 import type { Keeper } from '../../../src/modes/council/decider.ts'
+import { Founding, type Loss } from '../../../src/modes/council/founding.ts'
 import { jobs } from '../../../src/modes/jobs/jobs.ts'
 import { LiveOptions } from '../../../src/modes/jobs/settings.ts'
 import { Coordinator } from '../../../src/modes/mapreduce/coordinator.ts'
@@ -140,4 +141,11 @@ test('a coordinator that was paused does not blame its workers for the silence',
   expect(coordinator.status.tasks[0]?.attempts).toEqual([[1, 'n1', 1, 'running']])
   for (let i = 0; i < 4; i++) step('c0', null, SECOND / 4)
   expect(coordinator.status.tasks[0]?.attempts).toEqual([[1, 'n1', 1, 'lost']])
+})
+
+test('a coordinator that founded a new group and restarted still lets the others join it', () => {
+  const [restarted, waiting] = [new Founding('q0', ['q0', 'q1']), new Founding('q1', ['q0', 'q1'])]
+  const loss = waiting.words(2) as Loss
+  expect(restarted.answer('q1', loss, false)).toBeNull()
+  expect(waiting.hear('q0', restarted.answer('q1', loss, true) as Loss, 2)).toBe(true)
 })
