@@ -2,13 +2,16 @@
  * Events as ShiViz reads them (https://bestchai.bitbucket.io/shiviz/): two lines each, `host {"host":3,"other":1}` and what happened. It refuses a log in
  * which the own entry of a host does not begin at 1 and grow by one. Of a busy run only a part of the messages is recorded, so the events are counted anew.
  */
+
 import type { EndpointId } from '../machine/contract.ts'
+import { escapeControls } from '../machine/control-characters.ts'
 import { type EventName, readEventName } from '../machine/event-names.ts'
 import type { Happening } from '../stream/happenings.ts'
 
-/** For the field that ShiViz calls "log parsing regular expression"; it is the one that stands there. */
+/** For the field that ShiViz calls "log parsing regular expression". The field begins empty, and ShiViz's default has the event first. */
 export const SHIVIZ_LINES = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)'
 
+/** Of an uploaded file ShiViz takes line 1 for that expression and line 2 for the delimiter between executions, here none (js/shiviz.js). */
 export function shivizLog(all: readonly Happening[]): string {
   const hosts = new Map<EndpointId, EventName[]>()
   for (const { name } of all) {
@@ -20,7 +23,8 @@ export function shivizLog(all: readonly Happening[]): string {
   }
   for (const events of hosts.values()) events.sort(byAge)
   const inOrder = [...all].sort((a, b) => a.atNs - b.atNs)
-  return inOrder.map((one) => `${one.id} ${JSON.stringify(clockOf(one, hosts))}\n${words(one)}\n`).join('')
+  const events = inOrder.map((one) => `${one.id} ${JSON.stringify(clockOf(one, hosts))}\n${words(one)}\n`)
+  return `${SHIVIZ_LINES}\n\n${events.join('')}`
 }
 
 /** Of each host: how many of its events are in the past, this one included. */
@@ -51,5 +55,5 @@ function byAge(a: EventName, b: EventName): number {
 
 function words({ what, to, arrivedNs, name }: Happening): string {
   const text = to === null ? what : `${what} to ${to}${arrivedNs === null ? ', dropped' : ''}`
-  return `${text.replace(/\s+/g, ' ').trim() || 'event'} (${name})`
+  return `${escapeControls(text.replace(/\s+/g, ' ')).trim() || 'event'} (${name})`
 }

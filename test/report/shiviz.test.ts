@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { SHIVIZ_LINES, shivizLog } from '../../src/report/shiviz.ts'
 import type { MessageRecord } from '../../src/stream/events.ts'
@@ -13,9 +14,18 @@ const sent = (atUs: number, from: string, to: string, stamp: string, fate = 'pas
   stamp,
 ]
 
-/** As ShiViz does it: its expression over the whole text, and its rules for the clocks of a host. */
-function read(log: string): readonly { host: string; clock: Readonly<Record<string, number>>; event: string }[] {
-  const events = [...log.matchAll(new RegExp(SHIVIZ_LINES, 'gm'))].map(({ groups }) => ({
+type Events = readonly { host: string; clock: Readonly<Record<string, number>>; event: string }[]
+
+/** As ShiViz takes a file: the expression from line 1, anchored; the delimiter from line 2; the rest is the log. */
+function uploaded(file: string): Events {
+  const [expression, delimiter, ...log] = file.split('\n')
+  expect(delimiter).toBe('')
+  return read(log.join('\n'), `^${expression}$`)
+}
+
+/** As ShiViz does it: the expression over the whole text, and its rules for the clocks of a host. */
+function read(log: string, expression: string): Events {
+  const events = [...log.matchAll(new RegExp(expression, 'gm'))].map(({ groups }) => ({
     host: groups?.host ?? '',
     clock: JSON.parse(groups?.clock ?? '') as Record<string, number>,
     event: groups?.event ?? '',
@@ -42,11 +52,17 @@ it('a log that ShiViz takes, though only a part of the events was recorded', () 
     sent(40, 'n1', 'n2', '4 n1/2:4 n1:52'),
     sent(50, 'n3', 'n1', '90 n3:8 n1/2:4 n1:52 n2:12'),
   ]
-  expect(read(shivizLog(records.flatMap((record) => ofMessage(record) ?? [])))).toEqual([
+  const file = shivizLog(records.flatMap((record) => ofMessage(record) ?? []))
+  expect(read(file, SHIVIZ_LINES), 'pasted whole').toEqual(uploaded(file))
+  expect(uploaded(file)).toEqual([
     { host: 'n1', clock: { n1: 1 }, event: 'append to n2 (n1:40)' },
     { host: 'n2', clock: { n2: 1, n1: 1 }, event: 'append to n3 (n2:12)' },
     { host: 'n1', clock: { n1: 2 }, event: 'append to n3, dropped (n1:52)' },
     { host: 'n1', clock: { n1: 3 }, event: 'append to n2 (n1/2:4)' },
     { host: 'n3', clock: { n3: 1, n1: 3, n2: 1 }, event: 'append to n1 (n3:8)' },
   ])
+})
+
+it('the page names the expression', () => {
+  expect(readFileSync('docs/clocks.md', 'utf8')).toContain(`\n${SHIVIZ_LINES}\n`)
 })

@@ -6,7 +6,7 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { readEventName } from '../../machine/event-names.ts'
 import { exit } from '../../report/outcome.ts'
 import { readJsonLines } from '../../report/recording/json-lines.ts'
-import { shivizLog } from '../../report/shiviz.ts'
+import { SHIVIZ_LINES, shivizLog } from '../../report/shiviz.ts'
 import { eventIn } from '../../stream/event-shape.ts'
 import { EventBook, type Happening } from '../../stream/happenings.ts'
 import { tellOrder } from '../../stream/order-words.ts'
@@ -39,6 +39,8 @@ export async function clocksCommand(context: Context, words: readonly string[], 
   }
   const newest = all.length === MOST_DRAWN ? ', the newest' : ''
   line(context.stdout, `wrote ${relative('', shiviz)}: ${all.length} events${newest}`)
+  line(context.stdout, 'Upload it in ShiViz. If you paste it instead, the log parsing regular expression is:')
+  line(context.stdout, SHIVIZ_LINES)
   return exit.passed
 }
 
