@@ -125,7 +125,8 @@ export interface LabClient {
 }
 
 /** What `expect` throws. */
-export interface LabFailure extends Error {
+export declare class LabFailure extends Error {
+  constructor(expected: string, actual: string, events?: readonly LabEvent[], reportPath?: string)
   readonly code: 'expectation'
   readonly expected: string
   readonly actual: string

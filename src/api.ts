@@ -4,20 +4,22 @@ import type { Lab } from './lab/lab.ts'
 import { quote, quoteIfNeeded } from './lab/language/tokens.ts'
 import { openLabFor } from './lab/open.ts'
 
-class LabFailure extends Error implements Api.LabFailure {
+export class LabFailure extends Error implements Api.LabFailure {
+  // The bundle is minified, so the class and its errors are named by hand.
   static override readonly name = 'LabFailure'
+  override readonly name: string = 'LabFailure'
   readonly code = 'expectation'
   readonly expected: string
   readonly actual: string
   readonly events: readonly Api.LabEvent[]
   readonly reportPath: string
 
-  constructor(expected: string, actual: string, lab: Lab) {
+  constructor(...[expected, actual, events = [], reportPath = '']: ConstructorParameters<typeof Api.LabFailure>) {
     super(`expected ${expected}: ${actual}`)
     this.expected = expected
     this.actual = actual
-    this.events = lab.run.events.recent(20)
-    this.reportPath = lab.folder
+    this.events = events
+    this.reportPath = reportPath
   }
 }
 
@@ -29,7 +31,7 @@ export const openLab: typeof Api.openLab = async (options = {}) => {
     do: (line) => lab.do(line),
     expect: async (expectation) => {
       const answer = await lab.expect(expectation)
-      if (answer.status !== 'ok') throw new LabFailure(expectation, answer.text ?? answer.status, lab)
+      if (answer.status !== 'ok') throw new LabFailure(expectation, answer.text ?? answer.status, lab.run.events.recent(20), lab.folder)
     },
     check: (name) => lab.check(name),
     client: (id) => clientOf(lab, id),

@@ -4,11 +4,14 @@ import { expect, test } from 'vitest'
 import { freshFolder, ROOT } from './run-built.ts'
 
 test('expect throws what was expected, what was so, and where the run is', async () => {
-  const { openLab } = (await import(join(ROOT, 'dist', 'api.js'))) as typeof import('../../src/api-types.ts')
+  const { LabFailure, openLab } = (await import(join(ROOT, 'dist', 'api.js'))) as typeof import('../../src/api-types.ts')
   const lab = await openLab({ nodes: 3, settings: { preset: 'fast' }, baseDir: freshFolder() })
   try {
     await lab.do('put city Oslo')
-    await expect(lab.expect('leaders = 2 within 100ms')).rejects.toMatchObject({
+    const failure = await lab.expect('leaders = 2 within 100ms').catch((error: unknown) => error)
+    expect(failure).toBeInstanceOf(LabFailure)
+    expect(failure).toMatchObject({
+      name: 'LabFailure',
       code: 'expectation',
       expected: 'leaders = 2 within 100ms',
       actual: expect.stringContaining('leaders = 1'),

@@ -40,7 +40,7 @@ it('the example of the README runs as it stands there', async () => {
 
 describe('its types compile in a strict project', () => {
   const own =
-    "import { openLab } from 'splitbrain'\nawait using lab = await openLab({ nodes: 3 })\nexport const { value } = await lab.do('get city')\n"
+    "import { LabFailure, openLab } from 'splitbrain'\nexport const why = (error: unknown) => (error instanceof LabFailure ? error.actual : '')\nawait using lab = await openLab({ nodes: 3 })\nexport const { value } = await lab.do('get city')\n"
   const signal = `${own}const stop = new AbortController()\nawait openLab({ signal: stop.signal })\n`
 
   it.each([
