@@ -19,7 +19,10 @@ import type { EarlierCluster } from './rooms.ts'
 const ROOT_HELP = `splitbrain: a real cluster on this machine, a network you can break, and checkers that say whether the store kept its promise
 
   splitbrain                        open the lab: five servers, Raft
-  splitbrain --mode dynamo          the other store: always writable, siblings instead of a leader
+  splitbrain --mode primary         one primary, its backups, and a monitor for failover
+  splitbrain --mode sharded         keys and tables spread over several Raft groups
+  splitbrain --mode dynamo          no leader: always writable, with siblings
+  splitbrain --mode jobs            load balancing and MapReduce
   splitbrain --nodes 3 --preset paper
   splitbrain --resume latest        the last cluster goes on, with the data it left
   splitbrain learn                  the lessons, how far you are, and which comes next
@@ -37,6 +40,8 @@ const ROOT_HELP = `splitbrain: a real cluster on this machine, a network you can
   splitbrain join part-* --report all
                                     what several machines did with --shard, as one page
   splitbrain check HISTORY.jsonl --model kv
+  splitbrain sim --seeds 1..100     the simulator: faults in virtual time, the same for each seed
+  splitbrain bench                  measure how fast it is on this machine
   printf 'put city Oslo\\nget city\\n' | splitbrain
 
 Settings of the mode are flags. At the prompt: help. More: splitbrain run --help, splitbrain --help-flags

@@ -4,7 +4,9 @@ import { join, resolve } from 'node:path'
 import { afterAll, describe, expect, it, vi } from 'vitest'
 import { builtRooms } from '../../src/cli/built-rooms.ts'
 import { main } from '../../src/cli/main.ts'
+import { subcommands } from '../../src/cli/program.ts'
 import type { OpenRequest, Rooms, RunRequest } from '../../src/cli/rooms.ts'
+import { modes as allModes } from '../../src/modes/registry.ts'
 import type { RunResult } from '../../src/report/result.ts'
 import { failedBlock, run, suite } from '../report/example.ts'
 import { parseXml } from '../report/xml.ts'
@@ -101,6 +103,12 @@ describe('a wrong word: one line, the nearest right one, exit 2', () => {
 })
 
 describe('help and version', () => {
+  it('name every mode and every command', async () => {
+    const { stdout } = await cli(['--help'])
+    for (const mode of allModes.keys()) expect(stdout).toContain(mode === 'raft' ? 'Raft' : `--mode ${mode} `)
+    for (const command of subcommands.filter((name) => name !== 'help')) expect(stdout).toContain(`  splitbrain ${command} `)
+  })
+
   it('go to standard output and exit with 0', async () => {
     for (const argv of [['--help'], ['-h'], ['help']]) {
       const { code, stdout } = await cli(argv)

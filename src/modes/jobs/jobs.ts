@@ -30,7 +30,11 @@ export const jobs: Mode = {
   usualNodes: 4,
   settings,
   presets: {},
-  banner: { claim: 'share the work', tries: ['job photo', 'load start', 'set policy=least'] },
+  banner: {
+    claim: 'share the work',
+    tries: ['job photo', 'load start', 'set policy=least'],
+    keeps: { word: 'tasks', means: 'the tasks of a MapReduce job, and who does each' },
+  },
   glossary,
   bugs,
   situations: [...Object.values(situations), ...Object.values(taskSituations)],

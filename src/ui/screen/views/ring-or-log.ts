@@ -7,6 +7,8 @@ import { ringSheet } from './ring.ts'
 import { sheetView, title } from './sheet.ts'
 import { tasksSheet } from './tasks.ts'
 
+const NO_TASKS = 'no tasks yet; try: job count lines="aba abc"'
+
 const view = sheetView({
   digit: '4',
   name: 'ring or log',
@@ -20,7 +22,7 @@ const view = sheetView({
     if (scene.nodes.some(({ strip }) => strip !== null)) return logSheet(request)
     return {
       head: [title(scene.banner?.keeps?.word ?? 'ring or log', [], request.style)],
-      body: [[span('no node has told yet what it keeps', 'dim')]],
+      body: [[span(scene.banner?.keeps?.word === 'tasks' ? NO_TASKS : 'no node has told yet what it keeps', 'dim')]],
       foot: [],
     }
   },

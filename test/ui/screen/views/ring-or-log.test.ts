@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { modes } from '../../../../src/modes/registry.ts'
+import { viewWords } from '../../../../src/ui/screen/view-words.ts'
 import { ascii, drawn, raft, unicode, view, withLogs } from './scenes.ts'
 
 describe('ring or log', () => {
@@ -138,4 +140,9 @@ describe('ring or log', () => {
     for (const columns of [80, 120])
       expect(drawn('ring or log', raft(3, { ring, nodes }), { columns, rows: 30 }).join('\n')).toContain(repairs.value)
   })
+})
+
+it('every mode has its own name for the view', () => {
+  const names = [...modes].map(([name, { banner }]) => [name, viewWords(view('ring or log'), banner ?? null).name])
+  expect(Object.fromEntries(names)).toEqual({ raft: 'log', primary: 'log', dynamo: 'ring', sharded: 'parts', jobs: 'tasks' })
 })
