@@ -1,9 +1,12 @@
 /** The world a command sees: streams, environment, rooms. Tests bring their own. */
+
 import type { Readable } from 'node:stream'
 import type { ReadStream, WriteStream } from 'node:tty'
 import { EnvironmentFailure } from '../host/failure.ts'
 import { printable } from '../lab/execute/text-width.ts'
 import { exit } from '../report/outcome.ts'
+import { withoutWorkflowCommands } from '../report/workflow-commands.ts'
+import { fitCommands } from '../ui/command-lines.ts'
 import type { Rooms } from './rooms.ts'
 import type { StopSignal } from './signals.ts'
 
@@ -15,6 +18,8 @@ export interface Context {
   readonly stdin: Readable
   readonly stdout: Output
   readonly stderr: Output
+  /** In GitHub Actions: the two streams without their guard, for our own workflow commands. Absent elsewhere. */
+  readonly workflow?: Pick<Context, 'stdout' | 'stderr'>
   readonly env: Readonly<Record<string, string | undefined>>
   /** Both ends, when both are a terminal that can do more than print. */
   readonly terminal: { readonly input: ReadStream; readonly output: WriteStream } | null
@@ -43,6 +48,19 @@ export function room<Name extends keyof Rooms>(context: Context, name: Name): Ro
 /** Whoever reads with their ears gets one line an event instead of a picture that changes. */
 export function wantsLines({ INK_SCREEN_READER }: Context['env']): boolean {
   return INK_SCREEN_READER === 'true'
+}
+
+/** In GitHub Actions nothing that a command prints may be read as a workflow command, whoever wrote the text. */
+export function guarded(context: Context): Context {
+  if (context.env.GITHUB_ACTIONS !== 'true') return context
+  const { stdout, stderr } = context
+  const guard = (output: Output): Output => ({ write: (text) => output.write(withoutWorkflowCommands(text)) })
+  return { ...context, stdout: guard(stdout), stderr: guard(stderr), workflow: { stdout, stderr } }
+}
+
+/** On a terminal, commands to copy are laid out for its width. In a pipe each stays on its line, for scripts. */
+export function fitted({ terminal }: Pick<Context, 'terminal'>, lines: readonly string[]): readonly string[] {
+  return terminal === null ? lines : fitCommands(lines, terminal.output.columns || 80)
 }
 
 /** For people: what a file, a value or an argument brought along never moves their cursor. */

@@ -12,7 +12,7 @@ import { answerText, eventText, isBackground, isEcho } from '../ui/answer-text.t
 import { isUsageError, type LabPort } from '../ui/lab-port.ts'
 import { summaryOf, tally } from '../ui/prompt-summary.ts'
 import { asksToLeave, TWICE_MS, typedLine } from '../ui/typed.ts'
-import { type Context, line } from './context.ts'
+import { type Context, fitted, line, print } from './context.ts'
 
 /** More commands than this do not wait at once; the next line waits for one of them. */
 const MAX_BACKGROUND = 1000
@@ -28,7 +28,7 @@ function stoppedAnswer(line: string): Answer {
 export interface LineModeOptions {
   readonly lab: LabPort
   readonly lines: AsyncIterable<string>
-  readonly context: Pick<Context, 'stdout' | 'stderr' | 'onInterrupt' | 'onStop' | 'exit' | 'attended'>
+  readonly context: Pick<Context, 'stdout' | 'stderr' | 'onInterrupt' | 'onStop' | 'exit' | 'attended' | 'terminal'>
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
   /** Aborted when nobody reads the answers any more. */
   readonly deaf: AbortSignal
@@ -59,7 +59,7 @@ export async function runLineMode(options: LineModeOptions): Promise<number> {
   for (const off of offs) off()
   const { scene } = lab
   await lab.close().catch((error: unknown) => script.broke(error))
-  if (context.attended === true) for (const text of script.summary(scene)) line(context.stderr, text)
+  if (context.attended === true) print(context.stderr, fitted(context, script.summary(scene)))
   return script.code
 }
 

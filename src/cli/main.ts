@@ -1,13 +1,15 @@
 /** From arguments to an exit code. `launch` is what `bin/splitbrain.js` calls; `main` is the same without the process around it. */
+
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
 import { EnvironmentFailure } from '../host/failure.ts'
+import { printable } from '../lab/execute/text-width.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { packageVersion } from '../package.ts'
 import { exit, exitOfError } from '../report/outcome.ts'
 import { toType } from '../to-type.ts'
 import { builtRooms } from './built-rooms.ts'
-import { type Context, line } from './context.ts'
+import { type Context, guarded, line } from './context.ts'
 import { plainFlags } from './plain-flags.ts'
 import { buildProgram, subcommands } from './program.ts'
 import type { EarlierCluster } from './rooms.ts'
@@ -17,7 +19,8 @@ import { unknownWord } from './suggest.ts'
 import { takenByNpm } from './taken-by-npm.ts'
 
 /** Never rejects: every error becomes one line on standard error and an exit code. */
-export async function main(argv: readonly string[], context: Context): Promise<number> {
+export async function main(argv: readonly string[], world: Context): Promise<number> {
+  const context = guarded(world)
   try {
     return await dispatch(plainFlags(argv), context)
   } catch (error) {
@@ -55,7 +58,7 @@ async function dispatch(argv: readonly string[], context: Context): Promise<numb
   for (const command of [program, ...program.commands]) {
     command.exitOverride().configureOutput({
       writeOut: (text) => void context.stdout.write(text),
-      writeErr: (text) => void context.stderr.write(text),
+      writeErr: (text) => void context.stderr.write(printable(text)),
       // Commander puts its suggestion on a line of its own; here an error is one line.
       outputError: (text, write) =>
         write(
@@ -149,7 +152,7 @@ export function launch(argv: readonly string[]): void {
   process.on('uncaughtException', (error) => {
     // The prompt has a handler of its own, which closes the lab and restores the terminal first.
     if (process.listenerCount('uncaughtException') > 1) return
-    line(stderr, `splitbrain: ${error.message}`)
+    line(guarded(context).stderr, `splitbrain: ${error.message}`)
     process.exit(exitOfError(error))
   })
   // What could not be written, as to a full disk, is heard a moment later, and decides the exit code.

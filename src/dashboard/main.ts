@@ -2,7 +2,9 @@
  * `splitbrain top` on a terminal. A bundle of its own, since blessed is CommonJS and finds its files beside it. It is loaded by the command line and
  * runs in that process, which is another one than the lab's.
  */
+
 import type { ReadStream, WriteStream } from 'node:tty'
+import { printable } from '../lab/execute/text-width.ts'
 import { toType } from '../to-type.ts'
 import { GroundQuestion } from '../ui/ground-question.ts'
 import type { Look } from '../ui/look.ts'
@@ -100,7 +102,7 @@ function onTheWayOut(restore: () => void, leave: (code: number, words: string) =
   const broke = (error: unknown): void => {
     restore()
     const words = error instanceof Error ? (error.stack ?? error.message) : String(error)
-    process.stderr.write(`splitbrain top: ${words}\n`)
+    process.stderr.write(`splitbrain top: ${printable(words)}\n`)
     process.exit(1)
   }
   process.on('uncaughtException', broke).on('unhandledRejection', broke)

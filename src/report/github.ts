@@ -1,9 +1,12 @@
 /** Marks on the lines of a pull request, and the table of the run, where GitHub runs the labs. */
+
 import { isAbsolute } from 'node:path'
+import { escapeControls } from '../machine/control-characters.ts'
 import { blame, cutWords, duration, incidentLine, incidentTitle, place, ribbonLine } from './format.ts'
 import { exitOfSuite, statusOfCheck, unexplained, wordOfExit } from './outcome.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { verdictTableOf } from './verdict-table.ts'
+import { withoutWorkflowCommands } from './workflow-commands.ts'
 
 /** GitHub shows ten of a step and drops the rest. */
 const MAX_ANNOTATIONS = 10
@@ -93,12 +96,16 @@ function sideBySide(run: RunResult, room: number): readonly string[] {
   return lines
 }
 
+/** What GitHub's Markdown reads as markup inside a line: emphasis, code, links, pictures, HTML, entities, tables, math, and bare addresses. */
+const MARKUP = /[\\`*_~[\]()!<>&|#$:@]|(?<=www)\./gi
+
 function cell(text: string): string {
-  return text.replace(/[\r\n]+/g, ' ').replace(/[|\\<]/g, (char) => (char === '<' ? '&lt;' : `\\${char}`))
+  return escapeControls(text.replace(/[\r\n]+/g, ' ')).replace(MARKUP, (char) => (char === '<' ? '&lt;' : `\\${char}`))
 }
 
+/** The runner unescapes a message and writes it to the log, so it must hold no command either. */
 function escapeData(text: string): string {
-  return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
+  return withoutWorkflowCommands(escapeControls(text)).replaceAll('%', '%25').replaceAll('\n', '%0A')
 }
 
 function property(text: string): string {

@@ -2,12 +2,15 @@
  * JUnit XML, the common subset that CI systems read: a suite for each lab and mode, a case for each block and each check. Failed is `failure`,
  * unknown is a `failure` of type unknown, environment is `error`, not run is `skipped` (LANGUAGE §5).
  */
+
 import { alignedLines } from '../machine/aligned.ts'
 import { unreachable } from '../machine/assert.ts'
+import { escapeControls } from '../machine/control-characters.ts'
 import { blame, cutWords, failureLines, hostLossLine, incidentLine, incidentTitle, ribbonLine } from './format.ts'
 import { statusOfCheck, unexplained } from './outcome.ts'
 import type { CaseResult, CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from './result.ts'
 import { tableCells, verdictTableOf } from './verdict-table.ts'
+import { withoutWorkflowCommands } from './workflow-commands.ts'
 
 interface TestCase {
   readonly name: string
@@ -26,7 +29,7 @@ export function toJunit(run: RunResult): string {
   const suites = run.suites.map((suite) => ({ suite, cases: casesOf(suite) }))
   const missing = (run.missing ?? []).map(missingCase)
   const all = [...suites.flatMap(({ cases }) => cases), ...missing]
-  return [
+  const xml = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="splitbrain" ${counts(all)} time="${seconds(run.ms)}">`,
     ...suites.flatMap(({ suite, cases }) => suiteLines(run, suite, cases)),
@@ -35,6 +38,8 @@ export function toJunit(run: RunResult): string {
     '</testsuites>',
     '',
   ].join('\n')
+  // The file may be printed into a CI log.
+  return withoutWorkflowCommands(xml, characterReference)
 }
 
 /** A CI system that reads only this file must not show green where a machine was lost. */
@@ -218,12 +223,15 @@ function seconds(ms: number): string {
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
 
-/** XML 1.0 has no way to write most control characters or half a surrogate pair, so they go. Right in text and in attributes. */
+/** Right in text and in attributes. XML 1.0 has no way to write most control characters, so they are shown as escapes. */
 export function escapeXml(text: string): string {
-  return text
-    .replace(/[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff]|\p{Surrogate}/gu, '')
+  return escapeControls(text)
     .replace(/[&<>"]/g, (char) => entities[char] ?? char)
-    .replace(/[\t\n\r]/g, (char) => `&#${char.charCodeAt(0)};`)
+    .replace(/[\t\n]/g, characterReference)
+}
+
+function characterReference(char: string): string {
+  return `&#${char.charCodeAt(0)};`
 }
 
 /** In text a line feed may stand as itself, which keeps the file readable; an attribute would turn it into a blank. */

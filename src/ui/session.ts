@@ -1,10 +1,12 @@
 /** The lab on the real terminal: signals, history file, and a terminal that is restored on every way out. */
+
 import { join } from 'node:path'
 import type { ReadStream, WriteStream } from 'node:tty'
 import { printable } from '../lab/execute/text-width.ts'
 import { stateFolder } from '../lab/run/state-folder.ts'
 import { exitOfError } from '../report/outcome.ts'
 import type { Scene } from '../stream/scene.ts'
+import { fitCommands } from './command-lines.ts'
 import { appendHistory, readHistory } from './history-file.ts'
 import type { LabPort } from './lab-port.ts'
 import { Look } from './look.ts'
@@ -78,7 +80,9 @@ export async function runSession(open: () => Promise<LabPort>, options: SessionO
     const code = await screen.run()
     for (const error of failed) terminal.write(`splitbrain: ${printable(error instanceof Error ? error.message : String(error))}\n`)
     if (screen.leftOpen)
-      terminal.write(`${[...summaryOf(lab, screen.tally, screen.lastScene), ...(guide?.summary() ?? [])].map(printable).join('\n')}\n`)
+      terminal.write(
+        `${fitCommands([...summaryOf(lab, screen.tally, screen.lastScene), ...(guide?.summary() ?? [])].map(printable), terminal.size.columns).join('\n')}\n`,
+      )
     return { code, lesson: screen.lesson }
   } finally {
     terminal.stop()

@@ -1,5 +1,5 @@
 /** Rows as spans of styled text, so that cutting to the screen's width never cuts an escape sequence. */
-import { ellipsize, textWidth } from '../lab/execute/text-width.ts'
+import { ellipsize, printable, textWidth } from '../lab/execute/text-width.ts'
 import { type PaletteName, palettes } from './palette.ts'
 
 /** `hue0` … `hue5`: things told apart, such as terms and nodes; none of them means good or bad. */
@@ -67,8 +67,9 @@ export function withoutEscapes({ ascii }: Style): Style {
   return { colour: false, ascii }
 }
 
+/** Every row of every screen is made here, so no view can send a user's control character to the terminal. */
 export function span(text: string, tone: Tone = 'plain'): Span {
-  return { text, tone }
+  return { text: printable(text), tone }
 }
 
 export function rowWidth(row: Row): number {

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { escapeControls } from '../../src/machine/control-characters.ts'
 import { toJunit } from '../../src/report/junit.ts'
 import type { SuiteResult } from '../../src/report/result.ts'
 import { block, check, failedBlock, run, suite } from './example.ts'
@@ -124,20 +125,18 @@ describe('the mapping of LANGUAGE §5', () => {
 })
 
 describe('any text gives well-formed XML', () => {
-  it('control characters go, everything else comes back as it was', () => {
+  it('control characters are shown as escapes, everything else comes back as it was', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const command = { line: 1, command: text, passed: false, expected: text, actual: text, lateMs: 0, ms: 1 }
         const element = only(suite({ title: text, cases: [block({ status: 'failed', heading: text, why: text, commands: [command] })] }))
-        // Carriage returns aside, which any XML reader may turn into line feeds.
-        const kept = text.replace(/[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff]/g, '')
-        expect(cases(element)[0]?.attributes.name).toBe(kept)
+        expect(cases(element)[0]?.attributes.name).toBe(escapeControls(text))
       }),
     )
   })
 
-  it('half a surrogate pair goes', () => {
-    expect(cases(only(suite({ cases: [block({ heading: 'a\ud800b' })] })))[0]?.attributes.name).toBe('ab')
+  it('half a surrogate pair is shown as an escape', () => {
+    expect(cases(only(suite({ cases: [block({ heading: 'a\ud800b' })] })))[0]?.attributes.name).toBe('a\\ud800b')
   })
 
   it('the little checker notices what is broken', () => {

@@ -123,6 +123,8 @@ describe('on three nodes', () => {
     expect(await say('log n3')).toBe('n3 does not answer')
     expect(await say('peek city')).toMatch(/^n1 Oslo\nn2 Oslo\nn3 is dead$/)
     expect(await say('peek nothing n1')).toBe('n1 none')
+    await say('put note "one\\ntwo"')
+    await expect.poll(() => say('peek note n1'), { timeout: 10_000 }).toBe('n1 "one\\ntwo"')
     expect(await say('ops')).toMatch(/^\d+ operations: \d+ ok, \d+ fail, \d+ info\nclient +f +key/)
     expect(await say('events')).toMatch(/^\+\d+\.\d{3}s /)
     expect(await say('metrics')).toMatch(/^datagrams-in +\d+ +\d+/m)

@@ -6,7 +6,7 @@ import { folderWords } from '../../lab/run/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exit, strongestExit } from '../../report/outcome.ts'
 import { toType } from '../../to-type.ts'
-import { type Context, interruptible, print, room } from '../context.ts'
+import { type Context, fitted, interruptible, print, room } from '../context.ts'
 import { baseOf } from '../folder-flag.ts'
 import { listSeparator } from '../list-separator.ts'
 import { MarksFile } from '../marks-file.ts'
@@ -42,7 +42,10 @@ export async function markCommand(world: Context, solutions: readonly string[], 
   const told = (marked: StudentMarked): void => {
     marks.add(marked.rows)
     progress.done(marked.student)
-    print(people, studentLines({ ...marked, again: marked.again.map((line) => `${line}${folderWords(request.baseDir ?? null)}`) }))
+    print(
+      people,
+      fitted(context, studentLines({ ...marked, again: marked.again.map((line) => `${line}${folderWords(request.baseDir ?? null)}`) })),
+    )
   }
   const result = await interruptible(context, (signal) =>
     markLabs(request, told, signal, (student, of) => progress.begin(student, of)),

@@ -11,7 +11,7 @@ import { clock } from '../../ui/screen/draw/time.ts'
 import type { Area } from '../../ui/screen/types.ts'
 import { views } from '../../ui/screen/views/index.ts'
 import { withoutEscapes } from '../../ui/style.ts'
-import { type Context, line, room } from '../context.ts'
+import { type Context, fitted, line, print, room } from '../context.ts'
 import { leaveScreen } from '../standard-streams.ts'
 import { type At, atOf, atWord } from './replay-at.ts'
 import type { ReplayFlags } from './replay-flags.ts'
@@ -45,7 +45,7 @@ export async function replayCommand(context: Context, run: string, flags: Replay
     const look = new Look(withTheme(env, flags.theme), terminal.output, { ascii: style.ascii })
     const { code, cursorNs } = await runReplay({ ...terminal, recording, atNs, look, notice: noticeOf(recording) })
     const again = toType(`splitbrain replay ${quoted(run === 'latest' ? basename(folder) : run)} --at ${atWord(cursorNs)}`)
-    line(context.stdout, `left at ${clock(cursorNs)} of ${clock(recording.end.nowNs)}; again from there: ${again}`)
+    print(context.stdout, fitted(context, [`left at ${clock(cursorNs)} of ${clock(recording.end.nowNs)}; again from there: ${again}`]))
     return await leaveScreen(context, terminal.output, code)
   } finally {
     recording.close()

@@ -12,7 +12,7 @@ import { exit, exitOfRun, strongestExit } from '../../report/outcome.ts'
 import { inRepository, repositoryRoot } from '../../report/repository.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { progressLines, verdictTable } from '../../report/text.ts'
-import { type Context, interruptible, line, type Output, print, room } from '../context.ts'
+import { type Context, fitted, interruptible, line, type Output, print, room } from '../context.ts'
 import { baseOf } from '../folder-flag.ts'
 import { readAll } from '../lines.ts'
 import { checkOutputs, writeOutput } from '../outputs.ts'
@@ -27,7 +27,8 @@ export async function runCommand(world: Context, paths: readonly string[], flags
   const { context } = progress
   const request = await toRequest(context, paths, flags)
   // With data on standard output everything for people goes to the other one.
-  const people = flags.json === '-' || flags.junit === '-' ? context.stderr : context.stdout
+  const stream = flags.json === '-' || flags.junit === '-' ? 'stderr' : 'stdout'
+  const people = context[stream]
   if (flags.check === true || flags.list === true) return listOnly(context, request, people, flags.list === true)
   const pages = flags.report === undefined ? null : new Pages(flags.report, (folder, file) => room(context, 'writePage')(folder, file))
   const outputs = outputsOf(flags, context, pages)
@@ -38,7 +39,7 @@ export async function runCommand(world: Context, paths: readonly string[], flags
       request,
       (event) => {
         if (event.type === 'suite-end') progress.done(suiteName(event.result))
-        print(people, progressLines(keptHere(event, request), request.jobs))
+        print(people, fitted(context, progressLines(keptHere(event, request), request.jobs)))
         if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
         if (event.type === 'suite-end') pages?.add(event.result)
       },
@@ -51,7 +52,7 @@ export async function runCommand(world: Context, paths: readonly string[], flags
   // Before the pages, which take a while: whoever asked this process to end may not wait for them.
   const written = writeReports(context, run, outputs)
   const drawn = pages === null ? 0 : await finishPages(context, run, pages)
-  tellGithub(context, people, run)
+  if (context.workflow !== undefined) tellGithub(context, context.workflow[stream], run)
   return strongestExit([exitOfRun(run), drawn, written])
 }
 
@@ -135,9 +136,8 @@ function writeReports(context: Context, run: RunResult, outputs: Outputs): numbe
   return code
 }
 
-function tellGithub(context: Context, people: Output, run: RunResult): void {
-  if (context.env.GITHUB_ACTIONS !== 'true') return
-  print(people, annotations(inRepository(run, repositoryRoot(context.env))))
+function tellGithub(context: Context, runner: Output, run: RunResult): void {
+  print(runner, annotations(inRepository(run, repositoryRoot(context.env))))
   const file = context.env.GITHUB_STEP_SUMMARY
   if (file === undefined || file === '') return
   try {

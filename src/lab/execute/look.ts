@@ -1,4 +1,5 @@
 /** status nodes links log stderr peek ops events metrics before offset check report: views that change nothing. */
+
 import { join, relative } from 'node:path'
 import { explain } from '../../check/explain.ts'
 import type { Verdict } from '../../check/types.ts'
@@ -15,6 +16,7 @@ import { newestOperations } from '../judge/counts.ts'
 import { orderOfEvents } from '../judge/event-facts.ts'
 import { allCounters, peek } from '../judge/facts.ts'
 import { checksInUse, runCheck } from '../judge/verdicts.ts'
+import { oneLine } from '../language/answers.ts'
 import type { LookCommand } from '../language/ast.ts'
 import { nodesOf, type Scope } from '../scope.ts'
 import { type Row, tableLines } from './table.ts'
@@ -162,7 +164,7 @@ async function copies(scope: Scope, command: Extract<LookCommand, { name: 'peek'
     ids.map(async (id) => {
       const copy = await peek(scope, id, command.key)
       if (copy.state === 'silent') return `${id} ${copy.why}`
-      return `${id} ${copy.value ?? 'none'}${copy.hinted === null ? '' : `, and ${copy.hinted} for another`}`
+      return `${id} ${oneLine(copy.value ?? 'none')}${copy.hinted === null ? '' : `, and ${oneLine(copy.hinted)} for another`}`
     }),
   )
 }

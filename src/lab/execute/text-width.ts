@@ -1,6 +1,7 @@
 /** How many cells a text takes, and how to cut it to fit. Cells are counted per code point, as most terminals do. */
 
 import { eastAsianWidth } from 'get-east-asian-width'
+import { escapeControls } from '../../machine/control-characters.ts'
 
 /** What stands on the letter before it. Vowel signs that stand beside it (Mc) have a cell of their own. */
 const ZERO = /[\p{Mn}\p{Me}\u200b-\u200f]/u
@@ -89,9 +90,7 @@ export function wrapLine(text: string, cells: number): readonly string[] {
   return [...rows, row]
 }
 
-/** Values are other people's bytes: a control character is shown, never sent to the terminal. Line feeds stay. */
+/** For a terminal: control characters as escapes, a tab as a space. Line feeds stay. */
 export function printable(text: string): string {
-  return text.replace(/[\x00-\x09\x0b-\x1f\x7f-\x9f]/g, (char) =>
-    char === '\t' ? ' ' : `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`,
-  )
+  return escapeControls(text).replaceAll('\t', ' ')
 }

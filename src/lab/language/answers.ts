@@ -54,7 +54,7 @@ function shown(value: string): string {
 }
 
 /** A value with a line break or another control character is shown as it would be typed. */
-function oneLine(text: string): string {
+export function oneLine(text: string): string {
   return /[\u0000-\u001f\u007f]/.test(text) ? quote(text) : text
 }
 

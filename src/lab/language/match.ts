@@ -1,3 +1,4 @@
+import { escapeControls } from '../../machine/control-characters.ts'
 import { inEarlierWords } from './earlier-words.ts'
 import { type Fence, readMarkdown, readSteps } from './markdown.ts'
 import { asSeen } from './plain-line.ts'
@@ -28,7 +29,8 @@ function matchFrom(expected: readonly string[], e: number, actual: readonly stri
 
 function lineMatches(pattern: string, actual: string): boolean {
   const seen = asSeen(actual).trim()
-  const readings = [seen, ...inEarlierWords(seen)]
+  // An author may copy the answer as it was shown, with its escapes.
+  const readings = [seen, asSeen(escapeControls(actual)).trim(), ...inEarlierWords(seen)]
   return asSeen(pattern)
     .split(' OR ')
     .some((one) => readings.some((text) => globMatches(one.trim(), text)))
@@ -62,7 +64,7 @@ function globMatches(pattern: string, text: string): boolean {
 /** An answer line as a pattern that matches it; `*` for one that would not read back as an answer inside a lab block. */
 export function asPattern(line: string): string {
   if (line.trim() === '' || /^\s*(?:>|`{3}|~{3})/.test(line)) return '*'
-  return line.replaceAll('*', '\\*').replaceAll(' OR ', '*OR*')
+  return escapeControls(line).replaceAll('*', '\\*').replaceAll(' OR ', '*OR*')
 }
 
 export interface GivenAnswer {

@@ -1,4 +1,5 @@
 /** Marks as comma-separated values (RFC 4180), for programs, and for spreadsheets that must not take a student's text for anything else. */
+import { escapeControls } from '../../machine/control-characters.ts'
 import type { MarkRow } from './types.ts'
 
 /** Programs go by their order: new ones come last. */
@@ -52,7 +53,7 @@ export function cellsOf(row: MarkRow, columns: readonly string[], excel: boolean
   return columns.map((name) => {
     const column = COLUMNS.find((one) => one === name)
     const value = column === undefined ? null : row[column]
-    return cell(String(value ?? ''), excel && typeof value === 'string')
+    return cell(escapeControls(String(value ?? '')), excel && typeof value === 'string')
   })
 }
 

@@ -1,4 +1,5 @@
 /** What marking works with and what it answers. */
+import { escapeControls } from '../../machine/control-characters.ts'
 
 /** A block of one student: a line of the CSV file. */
 export interface MarkRow {
@@ -39,6 +40,6 @@ const LONGEST = 300
 
 /** One line of bounded length without control characters, for a cell or a terminal: it may hold what a student wrote. */
 export function oneLine(text: string): string {
-  const flat = text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ').trim()
+  const flat = escapeControls(text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')).trim()
   return flat.length > LONGEST ? `${flat.slice(0, LONGEST - 1)}…` : flat
 }

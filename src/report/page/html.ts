@@ -1,4 +1,6 @@
 /** HTML as a value: what is put into a template is escaped, unless it is HTML itself. What comes out is well-formed XML too. */
+import { escapeControls, escapeJsonControls } from '../../machine/control-characters.ts'
+
 export class Html {
   readonly source: string
 
@@ -11,11 +13,9 @@ export type Part = string | number | Html | null | readonly Part[]
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' }
 
-/** Right in text and in quoted attributes. Characters that no document may hold are shown as such. */
+/** Right in text and in quoted attributes. */
 export function escapeHtml(text: string): string {
-  return text
-    .replace(/[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff]|\p{Surrogate}/gu, '\ufffd')
-    .replace(/[&<>"']/g, (char) => entities[char] ?? char)
+  return escapeControls(text).replace(/[&<>"']/g, (char) => entities[char] ?? char)
 }
 
 export function html(literals: TemplateStringsArray, ...parts: readonly Part[]): Html {
@@ -31,7 +31,7 @@ function written(part: Part): string {
 
 /** Values as JSON inside a script element: no `<` can end it. */
 export function jsonInScript(value: unknown): Html {
-  return new Html(JSON.stringify(value).replaceAll('<', '\\u003c').replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029'))
+  return new Html(escapeJsonControls(JSON.stringify(value)).replaceAll('<', '\\u003c'))
 }
 
 export const NOTHING = new Html('')

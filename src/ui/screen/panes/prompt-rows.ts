@@ -40,8 +40,9 @@ function lineRow(editor: EditorState, ghost: string | null, columns: number, sty
   const glyph = editor.search === null ? `${sign('prompt', style)} ` : `(${found} "${printable(editor.search.query)}") `
   const head = cutToWidth(glyph, Math.max(0, columns - 8))
   const room = Math.max(1, columns - textWidth(head) - 1)
-  const { from, column } = slide(editor.line, editor.cursor, room)
-  const shown = cutToWidth(editor.line.slice(from), room)
+  const line = printable(editor.line)
+  const { from, column } = slide(line, printable(editor.line.slice(0, editor.cursor)).length, room)
+  const shown = cutToWidth(line.slice(from), room)
   const rest = ghost?.startsWith(editor.line) ? ellipsize(printable(ghost.slice(editor.line.length)), room - textWidth(shown)) : ''
   return { row: [span(head, 'accent'), span(shown, 'bold'), span(rest, 'dim')], column: textWidth(head) + column }
 }
