@@ -65,6 +65,7 @@ const programs = {
   report: 'src/report/page/worker.ts',
   sim: 'src/sim/worker.ts',
   tasks: 'src/host/tasks/thread.ts',
+  'import-hooks': 'src/host/tasks/import-hooks.ts',
   marking: 'src/lab/marking/run-process.ts',
   bench: 'src/bench/relay-worker.ts',
   bare: 'src/bench/bare.ts',

@@ -11,6 +11,7 @@ export type Bundle =
   | 'report.js'
   | 'sim.js'
   | 'tasks.js'
+  | 'import-hooks.js'
   | 'marking.js'
   | 'bench.js'
   | 'bare.js'

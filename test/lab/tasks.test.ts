@@ -21,7 +21,7 @@ test('the longest line for each first letter; what goes wrong is told', async ()
       say(lab, `job ${at(functions)} files=${at('text.txt')} out=${at(out)} timeout=60s`)
     expect(await job('longest.ts', 'longest.tsv')).toBe(at('longest.tsv'))
     expect(readFileSync(at('longest.tsv'), 'utf8')).toBe('B\t13\nO\t4\n')
-    expect(await job('wrong.js', 'wrong.tsv')).toBe('fail failed: map 1: no such line')
+    expect(await job('wrong.js', 'wrong.tsv')).toMatch(/^fail failed: map 1: no such line \(.*wrong\.js:1, input .*text\.txt:1\)$/)
     expect(await job('longest.ts', 'longest.tsv')).toContain('is there already')
   } finally {
     await lab.close()

@@ -16,8 +16,8 @@ import { type Folders, pieceFile, sweep, takenFile } from './files.ts'
 /** So much of a piece goes in one message: a receiver has room for it at once. */
 const CHUNK_BYTES = 61_440
 /** What the functions of a job may use. With the node itself that stays below 512 MB. */
-const MOST_OLD_MB = 320
-const MOST_YOUNG_MB = 32
+const MAX_OLD_MB = 320
+const MAX_YOUNG_MB = 32
 
 type Task = ChoreWork['run'] & { readonly id: number }
 
@@ -70,21 +70,22 @@ export class Chores {
   }
 
   #start(): Worker {
-    const resourceLimits = { maxOldGenerationSizeMb: MOST_OLD_MB, maxYoungGenerationSizeMb: MOST_YOUNG_MB }
+    const resourceLimits = { maxOldGenerationSizeMb: MAX_OLD_MB, maxYoungGenerationSizeMb: MAX_YOUNG_MB }
     // A node is told to be sparing with young objects, of which functions make millions: the flag counts for what is started after it.
     setFlagsFromString('--max-semi-space-size=16')
     const thread = new Worker(bundlePath('tasks.js'), { resourceLimits })
     thread.on('message', (outcome: Outcome) => this.#ended(thread, outcome))
     thread.on('error', (error: Error & { code?: string }) => {
+      if (thread !== this.#thread) return
       const isFull = error.code === 'ERR_WORKER_OUT_OF_MEMORY'
-      const failure = isFull ? `the functions need more than ${MOST_OLD_MB} MB of memory` : `the functions ended with ${error.message}`
+      const failure = isFull ? `the functions need more than ${MAX_OLD_MB} MB of memory` : `the functions ended with ${error.message}`
       this.#thread = null
       this.#ended(null, { output: null, failure })
     })
     thread.on('exit', () => {
       if (thread !== this.#thread) return
       this.#thread = null
-      this.#ended(null, { output: null, failure: 'the functions ended their thread' })
+      this.#ended(null, { output: null, failure: 'the functions called process.exit(): return from them, or throw an error' })
     })
     return thread
   }

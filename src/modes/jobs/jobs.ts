@@ -61,7 +61,7 @@ export const jobs: Mode = {
       name: 'files',
       kind: 'text',
       operations: ['job'],
-      help: 'the lines of a file, or of all files in a folder; K may be a .ts or .js file with map and reduce; timeout is 10m by default',
+      help: 'the lines of files, folders or patterns such as *.txt; K may be a .ts or .js file with map and reduce; timeout is 10m by default',
       timeoutMs: 600_000,
     },
     { name: 'out', kind: 'text', operations: ['job'], help: 'the file that gets the result of files=' },

@@ -30,3 +30,10 @@ test('each map task may add up its own pairs first: seven travel', () => {
   expect(LINES.reduce((sum, line) => sum + piecesOf([line]).keys, 0)).toBe(7)
   expect(readGroups(piecesOf(['aba']).texts(count.reduce)[1] ?? '')).toEqual([['a', [2]]])
 })
+
+test('combining marks and joiners stay with their word, and an accent has one spelling', () => {
+  const words = findBuiltIn('words') as Functions
+  expect(runHere(words, ['Cafe\u0301 caf\u00e9', 'किताब น้ำ', 'می\u200cروم a\u200d'])).toBe('a 1, caf\u00e9 2, می\u200cروم 1, किताब 1, น้ำ 1')
+  expect(runHere(count, ['e\u0301\u00e9 कि'])).toBe('\u00e9 2, कि 1')
+  expect(runHere(words, ['oak '.repeat(20_000)])).toBe('oak 20000')
+})

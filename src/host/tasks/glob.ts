@@ -1,0 +1,65 @@
+/** The pattern syntax of `files=`, as in a shell: `*`, `?`, `[a-z]`, `[!a]` and `{a,b}`. `input-files.ts` applies it to folders, and handles `**`. */
+
+const MAX_ALTERNATIVES = 1_000
+
+export function isPattern(text: string): boolean {
+  return /[*?]|\[.+\]|\{.*,.*\}/s.test(text)
+}
+
+/** Splits at the commas that are not between braces. */
+export function splitAtCommas(text: string): string[] {
+  const parts = ['']
+  const lastClosing = text.lastIndexOf('}')
+  let depth = 0
+  for (let i = 0; i < text.length; i++) {
+    const character = text[i] as string
+    if (character === '{' && i < lastClosing) depth++
+    else if (character === '}' && depth > 0) depth--
+    if (character === ',' && depth === 0) parts.push('')
+    else parts[parts.length - 1] += character
+  }
+  return parts
+}
+
+/** `a.{txt,md}` becomes `a.txt` and `a.md`. Braces without a comma are ordinary characters. */
+export function expandBraces(pattern: string): string[] {
+  const expanded: string[] = []
+  const pending = [pattern]
+  for (let text = pending.pop(); text !== undefined; text = pending.pop()) {
+    const innermost = /\{([^{},]*,[^{}]*)\}/.exec(text)
+    if (innermost === null) expanded.push(text)
+    else {
+      const [before, after] = [text.slice(0, innermost.index), text.slice(innermost.index + innermost[0].length)]
+      for (const choice of (innermost[1] as string).split(',').reverse()) pending.push(before + choice + after)
+    }
+    if (expanded.length + pending.length > MAX_ALTERNATIVES)
+      throw new Error(`the braces in files= make more than ${MAX_ALTERNATIVES} names: use *`)
+  }
+  return [...new Set(expanded)]
+}
+
+/** Matches one name, without slashes, in time proportional to the product of the two lengths. A leading dot must be spelled out. */
+export function nameMatcher(pattern: string): (name: string) => boolean {
+  const tokens = pattern.normalize('NFC').match(/\[[!^]?.[^\]]*\]|./gsu) ?? []
+  return (name) => {
+    if (name.startsWith('.') && !pattern.startsWith('.')) return false
+    const characters = [...name.normalize('NFC')]
+    // After a mismatch the latest `*` takes one more character; earlier ones never need to.
+    let [star, starEnd, at] = [-1, 0, 0]
+    for (let i = 0; i < characters.length; ) {
+      const token = tokens[at]
+      if (token === '*') [star, starEnd] = [at++, i]
+      else if (token !== undefined && accepts(token, characters[i] as string)) [at, i] = [at + 1, i + 1]
+      else if (star >= 0) [at, i] = [star + 1, ++starEnd]
+      else return false
+    }
+    return tokens.slice(at).every((token) => token === '*')
+  }
+}
+
+function accepts(token: string, character: string): boolean {
+  if (token.length < 3) return token === '?' || token === character
+  const isNegated = /^\[[!^]./su.test(token.slice(0, -1))
+  const members = token.slice(isNegated ? 2 : 1, -1).matchAll(/(.)(?:-(.))?/gsu)
+  return isNegated !== [...members].some(([, first = '', last = first]) => first <= character && character <= last)
+}

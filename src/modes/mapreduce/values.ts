@@ -1,0 +1,113 @@
+/** Keys and values of a job as text. `JSON.stringify` alone would silently turn NaN into null and a Set into {}; here they are errors. */
+
+/** A function of the job returned something unusable. The message continues "map returned …" or "reduce returned …". */
+export class BadOutput extends Error {}
+
+const MAX_DEPTH = 200
+const PREVIEW_CHARACTERS = 40
+
+/** `Set`, `Promise`, `Object`, … */
+export function typeTag(value: unknown): string {
+  return Object.prototype.toString.call(value).slice(8, -1)
+}
+
+/** A short phrase for an error message. */
+export function describe(value: unknown): string {
+  if (typeof value === 'string') return `the text ${preview(value)}`
+  if (typeof value === 'bigint') return 'a BigInt'
+  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`
+  if (typeof value !== 'object' || value === null) return String(value)
+  if (Array.isArray(value)) return `a list of ${value.length}`
+  const tag = typeTag(value)
+  return tag === 'Object' ? 'an object' : `${/^[AEIO]/.test(tag) ? 'an' : 'a'} ${tag}`
+}
+
+export function preview(text: string): string {
+  return JSON.stringify(text.length > PREVIEW_CHARACTERS ? `${text.slice(0, PREVIEW_CHARACTERS)}…` : text)
+}
+
+/** Numbers and booleans have one obvious text. Other keys would collapse into `[object Object]` or `undefined`. */
+export function encodeKey(key: unknown): string {
+  if (typeof key === 'string') return key
+  if (Number.isFinite(key) || typeof key === 'bigint' || typeof key === 'boolean') return String(key)
+  const hint = typeof key === 'object' && key !== null ? '; JSON.stringify(key) makes one' : ''
+  throw new BadOutput(`${describe(key)} as a key. Keys are texts${hint}`)
+}
+
+/** The JSON of a value that reduce will read back. */
+export function encodeValue(value: unknown): string {
+  return Number.isFinite(value) ? String(value) : encode(value, false, [])
+}
+
+export function decodeValues(values: readonly string[]): unknown[] {
+  return JSON.parse(`[${values.join(',')}]`) as unknown[]
+}
+
+/**
+ * A final result as it stands in the output: a text as it is, anything else as JSON. No function reads it back, so it may also hold a BigInt (its
+ * digits), a Set or an iterator (a list) and a Map (an object).
+ */
+export function encodeResult(value: unknown): string {
+  return typeof value === 'string' ? field(value, /[\n\r]/) : encode(value, true, [])
+}
+
+/** A line of the output. `result` comes from `encodeResult`, and may hold tabs, which make further columns. */
+export function resultLine(key: string, result: string): string {
+  return `${field(key, /[\t\n\r]/)}\t${result}\n`
+}
+
+/** A text that would break its line or column is written as a JSON string. */
+function field(text: string, separators: RegExp): string {
+  return needsQuotes(text, separators) ? JSON.stringify(text) : text
+}
+
+/** A text that looks like the quoted form of another is quoted too, so that different keys never look the same. */
+function needsQuotes(text: string, separators: RegExp): boolean {
+  if (separators.test(text) || !text.isWellFormed()) return true
+  if (!text.startsWith('"') || !text.includes('\\')) return false
+  try {
+    return needsQuotes(JSON.parse(text) as string, separators)
+  } catch {
+    return false
+  }
+}
+
+const HINTS: Readonly<Record<string, string>> = {
+  Undefined: 'Use null for "no value"',
+  Number: 'Check the numbers that it is made from',
+  BigInt: 'Use Number(value) or String(value)',
+  Set: 'Use [...set]',
+  Map: 'Use Object.fromEntries(map)',
+  Promise: 'Put await before it',
+}
+
+function encode(value: unknown, isFinal: boolean, parents: object[]): string {
+  if (typeof value === 'string') return JSON.stringify(value)
+  if (value === null || typeof value === 'boolean' || Number.isFinite(value) || (isFinal && typeof value === 'bigint')) return String(value)
+  if (typeof value === 'object') {
+    if (parents.includes(value)) throw new BadOutput('a circular value: it contains itself, so JSON cannot write it')
+    if (parents.length >= MAX_DEPTH) throw new BadOutput(`a value that is nested more than ${MAX_DEPTH} levels deep`)
+    parents.push(value)
+    const json = encodeObject(value, isFinal, parents)
+    parents.pop()
+    if (json !== null) return json
+  }
+  const hint = HINTS[typeTag(value)] ?? 'Use texts, numbers, lists and plain objects'
+  throw new BadOutput(`${describe(value)} ${parents.length === 0 ? 'as' : 'inside'} a value, which JSON cannot write. ${hint}`)
+}
+
+/** Null: JSON has no form for this kind of object. */
+function encodeObject(value: object, isFinal: boolean, parents: object[]): string | null {
+  const tag = typeTag(value)
+  if (tag === 'Date' && Number.isNaN(Number(value))) throw new BadOutput('an invalid Date. Check the text that it is made from')
+  const plain: unknown = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : value
+  if (plain !== value) return encode(plain, isFinal, parents)
+  if (tag === 'Object' || (isFinal && value instanceof Map)) {
+    const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value)
+    const fields = entries.filter(([, item]) => item !== undefined)
+    return `{${fields.map(([key, item]) => `${JSON.stringify(encodeKey(key))}:${encode(item, isFinal, parents)}`).join(',')}}`
+  }
+  if (Array.isArray(value) || (isFinal && Symbol.iterator in value))
+    return `[${Array.from(value as Iterable<unknown>, (item) => encode(item, isFinal, parents)).join(',')}]`
+  return null
+}
