@@ -33,6 +33,12 @@ export interface PredictedHealth {
   readonly why: string
 }
 
+/** A state that the cluster does not leave by itself. `why` names the command that helps. */
+export interface DeadEnd {
+  readonly code: string
+  readonly why: string
+}
+
 /** A node as the lab sees it from outside: its last status, and whether the process lives. */
 export interface NodeView {
   readonly id: EndpointId

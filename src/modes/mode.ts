@@ -5,7 +5,7 @@
 import type { EndpointId, Machine } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import type { Situation } from '../machine/situations.ts'
-import type { ClusterPort, Departure, FaultView, NodeView, PredictedHealth, Settings } from './cluster-seen.ts'
+import type { ClusterPort, DeadEnd, Departure, FaultView, NodeView, PredictedHealth, Settings } from './cluster-seen.ts'
 import type { Face, InvariantWatch, PartsPicture, RingPicture, TasksPicture } from './face.ts'
 import type {
   ClusterCommandSpec,
@@ -214,6 +214,11 @@ export interface Mode {
   /** The key of the probe's next question: whatever it is asked about, it is one that nobody writes. PROBE_KEY if left out. */
   probeKey?(turn: number, settings: Settings): string
   predict(view: FaultView): PredictedHealth
+  /**
+   * What lost disks leave broken after `recover` has undone every fault; null if the cluster heals by itself. In `view` only the processes that
+   * lost their disks are down. Left out: the data are gone if `predict` says unhealthy.
+   */
+  deadEnd?(view: FaultView, helpers: readonly NodeView[]): DeadEnd | null
   /** Under these settings it may take this long until what is predicted shows: some elections. Milliseconds; nothing: no time worth naming. */
   settlesMs?(settings: Settings): number
   /** A machine that stands still for so long can make nodes elect another leader. Milliseconds; left out where nobody is elected. */

@@ -104,6 +104,8 @@ export interface ClusterCommandSpec {
   newServers?(first: string, nodes: readonly EndpointId[], settings: Settings): readonly EndpointId[]
   /** What is said when it is done: `n2 is the primary`. */
   done(first: string, second: string): string
+  /** The client's reason for a timeout is shown in place of `no answer in 3s`. */
+  readonly explainsTimeout?: true
 }
 
 /** A word of the field that the screen uses, in one plain sentence or two: `help term`. */

@@ -11,3 +11,29 @@ test.each(['fail', 'full'])('a node that halts just then, since its disk is set 
     await must(lab, 'put city Oslo timeout=10s', 'expect failed = 0', 'expect healthy within 20s')
   }
 })
+
+test('a shard group that has lost its majority for good is named', async () => {
+  const lab = await openSmall({ mode: 'sharded', nodes: 6 })
+  onTestFinished(() => lab.close())
+  await must(lab, 'put city Oslo timeout=20s', 'wipe n1 n2')
+  expect(await say(lab, 'recover')).toMatch(/^fail lost: restarted n1 n2; n1 n2 .* no majority is left in g1: .* only reset helps$/)
+})
+
+test('in primary mode it names the promote that helps, and a power cut of the primary under sync=never loses nothing', async () => {
+  const lab = await openSmall({ mode: 'primary', nodes: 3 })
+  onTestFinished(() => lab.close())
+  await must(
+    lab,
+    'reset sync=never',
+    'expect healthy within 20s',
+    'put city Oslo timeout=20s',
+    'put city Turku timeout=20s',
+    'powercut n1',
+    'restart n1',
+  )
+  expect(await say(lab, 'get city timeout=20s')).toBe('Turku')
+  await must(lab, 'expect healthy within 20s', 'set failover=manual', 'wipe primary')
+  const [, command = ''] = /^fail no-primary: .*: (promote n\d)$/.exec(await say(lab, 'recover')) ?? []
+  await must(lab, `${command} timeout=20s`, 'recover')
+  expect(await say(lab, 'get city timeout=20s')).toBe('Turku')
+})

@@ -1,7 +1,8 @@
 /** What only the mode can do to its cluster: `promote n2`. A client asks for it over the network, as it asks for data, so a cut can stop it. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { some } from '../../machine/ids.ts'
-import { type Done, fail, ok, Refusal } from '../answer.ts'
+import { formatDuration } from '../../machine/units.ts'
+import { type Done, fail, ok, Refusal, unknown } from '../answer.ts'
 import type { ClusterCommand } from '../language/ast.ts'
 import { MOST_NODES } from '../language/settings.ts'
 import { addNode, retireNode } from '../run/come-and-go.ts'
@@ -23,6 +24,8 @@ export async function executeClusterCommand(scope: Scope, { word, about, options
   const started = await startServers(run, spec.newServers?.(first, run.cluster.ids, run.settings) ?? [])
   const patient = started.length === 0 ? options : { timeoutMs: NEW_SERVERS_TIMEOUT_MS, ...options }
   const { result, timeoutMs } = await askStore(scope, patient, { f: word, key: first, value: second, about: 'cluster' })
+  if (spec.explainsTimeout === true && result.code === 'timeout')
+    return (result.outcome === 'info' ? unknown : fail)('timeout', `not done in ${formatDuration(timeoutMs)}: ${result.why}`)
   const news = started.length === 0 ? '' : `; started ${some(started)}`
   return notDone(result, timeoutMs, `; it may still happen${news}`) ?? ok(`${spec.done(first, second ?? '')}${news}`)
 }

@@ -1,7 +1,8 @@
 /** recover: everything back, and what it took in words. */
 import { SOUND_DISK, STEADY_CLOCK } from '../../host/ipc.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import type { NodeView } from '../../modes/mode.ts'
+import { councilDeadEnd } from '../../modes/council/dead-end.ts'
+import type { DeadEnd, FaultView, NodeView } from '../../modes/mode.ts'
 import { answerTo, type Done, fail, ok } from '../answer.ts'
 import { clockFaults, diskFaults } from '../run/faults-in-force.ts'
 import type { Run } from '../run/run.ts'
@@ -28,38 +29,52 @@ export async function executeRecover({ run, session, signal }: Scope): Promise<D
   const dead = inState(run, 'dead')
   const refusals = await restartAll(run, dead)
   const did = [...ended, ...undone({ ...broken, dead }, inState(run, 'dead'))]
-  const lost = processesOf(run).filter((id) => run.lostForGood(id))
   const told = (end: string): string => (did.length === 0 ? end : `${did.join(', ')}; ${end}`)
-  const voteless = `${lost.join(' ')} lost the disk and cannot vote`
-  if (isBeyondRepair(run, lost)) return fail('lost', told(`${voteless}, so no majority is left: the data are gone, and only reset helps`))
+  // A process that has just started may not have reported yet whether it counts.
+  await Promise.all(processesOf(run).map((id) => (run.cluster.lostDisk(id) ? run.cluster.refresh(id) : null)))
   const endNs = run.clock.nowNs() + RECOVER_MS * session.patience * 1e6
   // Where the others take in anew what lost its disk, there is something to wait for.
-  const lastingly = run.mode.remembers === undefined ? lost : []
-  const asGoodAsItGets = (): boolean => run.health.healthy || (lastingly.length + refusals.length > 0 && isAsPredicted(run))
-  while (!asGoodAsItGets() && run.clock.nowNs() < endNs && !signal.aborted) await pause(50, signal)
+  const staysLost = run.mode.remembers === undefined && lostIn(run).length > 0
+  const asGoodAsItGets = (): boolean => run.health.healthy || ((staysLost || refusals.length > 0) && isAsPredicted(run))
+  for (;;) {
+    const deadEnd = deadEndOf(run)
+    if (deadEnd !== null) return fail(deadEnd.code, told([...refusals, deadEnd.why].join('; ')))
+    if (asGoodAsItGets() || run.clock.nowNs() >= endNs || signal.aborted) break
+    await pause(50, signal)
+  }
   const { state, why } = run.health.observed
   if (refusals.length > 0) return fail('halted', told(refusals.join('; ')))
   if (state === 'healthy') return ok(did.length === 0 ? 'nothing is broken' : told('healthy'))
-  if (lost.length > 0 && state === 'degraded') return ok(told(voteless))
+  if (staysLost && state === 'degraded') return ok(told(voteless(lostIn(run))))
   return fail(state, told(`still ${state} after ${(RECOVER_MS * session.patience) / 1000} s: ${why}`))
 }
 
-/** Whether the cluster could not go on without these though all else were whole: then there is nothing to wait for. */
-function isBeyondRepair(run: Run, lost: readonly string[]): boolean {
-  if (lost.length === 0) return false
+function lostIn(run: Run): readonly EndpointId[] {
+  return processesOf(run).filter((id) => run.lostForGood(id))
+}
+
+function voteless(lost: readonly EndpointId[]): string {
+  return `${lost.join(' ')} lost the disk and cannot vote`
+}
+
+/** What lost disks leave broken though all else is whole: then there is nothing to wait for. */
+function deadEndOf(run: Run): DeadEnd | null {
   const { mode, cluster, settings } = run
-  const up = (id: string): boolean => !lost.includes(id)
-  const view = {
+  const lost = lostIn(run)
+  const helpers = cluster.helperViews()
+  const view: FaultView = {
     members: cluster.ids,
     settings,
     nodes: run.views(),
     helpersDown: [],
-    up,
+    up: (id) => !lost.includes(id),
     open: () => true,
     linked: () => true,
     bent: false,
   }
-  return mode.predict(view).state === 'unhealthy'
+  if (mode.deadEnd !== undefined) return mode.deadEnd(view, helpers) ?? councilDeadEnd(helpers)
+  if (lost.length === 0 || mode.predict(view).state !== 'unhealthy') return councilDeadEnd(helpers)
+  return { code: 'lost', why: `${voteless(lost)}, so no majority is left: the data are gone, and only reset helps` }
 }
 
 /** With nodes that cannot come back: what the others can still do, they do. */

@@ -22,6 +22,7 @@ import { RaftClient } from '../raft/client.ts'
 import type { RaftStatus } from '../raft/inspect.ts'
 import { RaftNode } from '../raft/node.ts'
 import { presets } from '../raft/settings.ts'
+import type { LostSeat } from './dead-end.ts'
 import type { Decider, Keeper, MakeDecider } from './decider.ts'
 import { Founding, readLoss } from './founding.ts'
 
@@ -110,7 +111,10 @@ export class OnRaft implements Machine, Keeper {
     if (what !== 'status') return null
     if (this.#term !== null) return this.#decider.status
     const { value } = this.#node.inspect({ what: 'peek', key: KEY }) as { readonly value: string | null }
-    return this.#decider.standby(value)
+    const standby = this.#decider.standby(value)
+    if (this.#node.lostIn === 0) return standby
+    const seat: LostSeat = { council: this.#helpers, beginsAnew: this.#founding !== null }
+    return Object.assign({ lostSeat: seat }, standby)
   }
 
   // -- the Raft inside

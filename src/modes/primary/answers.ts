@@ -35,6 +35,7 @@ export function answer(state: ServerState): void {
   const { duty } = state
   if (duty === null) return
   duty.settled = Math.max(duty.settled, settledNow(state, duty))
+  state.promised = Math.max(state.promised, duty.settled)
   if (duty.pending.length === 0 || !mayServe(state, 'answer')) return
   const before = state.answered
   let done = 0

@@ -1,9 +1,9 @@
 /** The client role: it asks the primary, as the clients of Raft ask a leader; and it may read at any server, where the settings let it. */
-import type { EndpointId, Output, StepInput } from '../../machine/contract.ts'
+import type { EndpointId, OperationResult, Output, StepInput } from '../../machine/contract.ts'
 import { LedClient } from '../led/client.ts'
 import type { Job } from '../led/client-job.ts'
 import type { Manner } from '../led/manner.ts'
-import type { NodeReply, Seen } from '../led/messages.ts'
+import { type NodeReply, parseReply, type Seen } from '../led/messages.ts'
 import type { ClientRoleOptions, Settings } from '../mode.ts'
 import { monitorIds } from './monitor-ids.ts'
 import { type PrimaryOptions, readOptions } from './settings.ts'
@@ -27,6 +27,9 @@ export class PrimaryClient extends LedClient {
   #seen: Seen = { term: 0, index: 0 }
   /** reads=sticky: where it reads. */
   #usual: EndpointId | null = null
+  /** The ids of the promote operations that no deciding monitor has answered yet. */
+  readonly #unanswered = new Set<number>()
+  #promoteId: number | null = null
 
   constructor(options: ClientRoleOptions) {
     const given = readOptions(options.settings)
@@ -41,8 +44,21 @@ export class PrimaryClient extends LedClient {
   /** What modes share says `no-leader` where a server names the one to ask. */
   override step(input: StepInput): Output {
     const output = super.step(input)
-    const results = output.results.map((result) => (result.code === 'no-leader' ? { ...result, code: WORDS.code } : result))
-    return { ...output, results }
+    return { ...output, results: output.results.map((result) => this.#reword(result)) }
+  }
+
+  #reword(result: OperationResult): OperationResult {
+    if (this.#unanswered.delete(result.id)) {
+      const who = this.#monitors.length === 1 ? 'the monitor does not answer' : 'no majority of the monitors answers'
+      return { ...result, why: `${who}: try recover` }
+    }
+    return result.code === 'no-leader' ? { ...result, code: WORDS.code } : result
+  }
+
+  protected override receive(from: EndpointId, raw: unknown): void {
+    if (this.#promoteId !== null && this.#unanswered.size > 0 && parseReply(raw)?.type === 'change-reply')
+      this.#unanswered.delete(this.#promoteId)
+    super.receive(from, raw)
   }
 
   protected override set(name: string, value: string): void {
@@ -52,6 +68,10 @@ export class PrimaryClient extends LedClient {
 
   protected override targetOf(job: Job): EndpointId | null {
     const { f, via } = job.operation
+    if (job.isChange && job.target === null) {
+      this.#promoteId = job.operation.id
+      this.#unanswered.add(job.operation.id)
+    }
     // Of several monitors one decides, and the others say no.
     if (job.isChange) return this.#monitors[(job.refusals + job.silences) % this.#monitors.length] ?? null
     if (f !== 'get') this.#wroteUs = this.nowUs

@@ -2,8 +2,10 @@
  * The store as a whole, in chunks: a server writes it down from time to time, so that its log need not keep every entry, and the primary sends it
  * to whoever cannot go on from its log. A piece at a time, and the next once the disk has the last: pings and entries come in between.
  */
+
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { ChunkWindow } from '../led/chunk-window.ts'
 import { chunksOf, partsOf } from '../led/chunks.ts'
 import { chain, type Digest, EMPTY_DIGEST, showDigest } from '../led/digest.ts'
@@ -11,6 +13,7 @@ import { Epochs } from './epochs.ts'
 import type { PeerMessage } from './messages.ts'
 import { type About, encodeChunk, encodeState } from './record.ts'
 import type { Shipment } from './shipment.ts'
+import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
 /** A datagram has 7.8 kB (node/envelope.ts), of which the message around a chunk takes some. */
@@ -132,6 +135,7 @@ export function sendWhole(state: ServerState, shipment: Shipment): void {
   const { whole, log, nowUs } = state
   if (shipment.sending === null || !isOfUse(state, shipment, shipment.sending.whole)) {
     if (!isOfUse(state, shipment, whole)) return
+    reached(situations.snapshotSendBegun)
     shipment.sending = { whole, window: new ChunkWindow(whole.chunks.length, nowUs) }
   }
   const { window } = shipment.sending
@@ -198,7 +202,9 @@ function install(state: ServerState, { about: told, chunks, series, firstAt }: I
   state.loggedBytes = 0
   state.answered = Math.min(state.answered, shared)
   adopt(state, { about, chunks }, { series, firstAt, foreign: true })
+  reached(situations.snapshotInstalled)
   if (gone === 0) return
+  reached(situations.entriesDiscarded)
   state.discarded += gone
   state.discardedAnswered += goneAnswered
   state.emit('discarded', { entries: gone, answered: goneAnswered, from: shared + 1, epoch: state.map.epoch })

@@ -20,6 +20,8 @@ export interface Pending {
 export const MOST_PENDING = 20_000
 
 export class Duty {
+  /** The monitor has answered a ping of this primary. Before that it serves nobody, also with lease=off. */
+  isConfirmed = false
   /** Where its log ended when it learned of this epoch: what was answered before is up to there. */
   beganAt = 0
   readonly shipments = new Map<EndpointId, Shipment>()
@@ -40,7 +42,10 @@ export function takeDuty(state: ServerState): void {
   const { map, log, id } = state
   if (map.primary !== id || map.life !== state.life || state.lost) return
   const duty = state.duty ?? new Duty()
-  if (state.duty === null) state.emit('became-primary', { epoch: map.epoch, last: log.last })
+  if (state.duty === null) {
+    state.promised = log.last
+    state.emit('became-primary', { epoch: map.epoch, last: log.last })
+  }
   state.duty = duty
   duty.beganAt = log.last
   const followers = followersIn(map)

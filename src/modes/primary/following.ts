@@ -1,8 +1,11 @@
 /** A server that is not the primary: it takes the primary's log, entry by entry, and says where its own ends. */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { PeerMessage } from './messages.ts'
 import { decodeEntry, type Entry } from './record.ts'
 import { learnMap } from './roles.ts'
+import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
 type Ship = Extract<PeerMessage, { type: 'ship' }>
@@ -11,6 +14,7 @@ type Ship = Extract<PeerMessage, { type: 'ship' }>
 export function isFromPrimary(state: ServerState, from: EndpointId, epoch: number): boolean {
   const { map, options } = state
   if (epoch < map.epoch && options.fencing && state.bug !== 'accept-old-epoch') {
+    reached(situations.oldPrimaryFenced)
     state.send(from, { type: 'deposed', map })
     return false
   }

@@ -14,6 +14,8 @@ const STALL_SHARE = 0.5
 
 export class Hearing {
   readonly #heard = new Map<EndpointId, Heard>()
+  /** By server: the last ping of the earlier incarnation that had the most complete log. */
+  readonly #beforeRestart = new Map<EndpointId, Ping>()
   #nowUs = 0
   /** Nobody was heard before. */
   #listeningSinceUs = 0
@@ -29,6 +31,7 @@ export class Hearing {
 
   begin(): void {
     this.#heard.clear()
+    this.#beforeRestart.clear()
     this.#listeningSinceUs = this.#nowUs
     this.#deafSinceUs = this.#nowUs
   }
@@ -50,6 +53,7 @@ export class Hearing {
   hear(from: EndpointId, ping: Ping): boolean {
     const known = this.pingOf(from)
     if (known !== null && (ping.life < known.life || (ping.life === known.life && ping.sentUs < known.sentUs))) return false
+    if (known !== null && ping.life > known.life && !this.hasLostTail(from)) this.#beforeRestart.set(from, known)
     this.#heard.set(from, { ping, atUs: this.sinceUs < this.#options().pingUs ? this.#deafSinceUs : this.#nowUs })
     return true
   }
@@ -73,12 +77,30 @@ export class Hearing {
     return this.#heard.get(id)?.ping ?? null
   }
 
+  isLost(id: EndpointId): boolean {
+    return this.pingOf(id)?.lost === true
+  }
+
+  /** Its log is shorter than it was before a restart: a power cut took entries that it had reported as stored (sync=never). */
+  hasLostTail(id: EndpointId): boolean {
+    return compareLogEnds(this.pingOf(id), this.#beforeRestart.get(id) ?? null) < 0
+  }
+
+  /** Its log is the reference from now on, whatever it held before. */
+  forgetTail(id: EndpointId): void {
+    this.#beforeRestart.delete(id)
+  }
+
   compare(a: EndpointId, b: EndpointId): number {
     return this.compareLogs(a, b) || byNumber(b, a)
   }
 
   compareLogs(a: EndpointId, b: EndpointId): number {
-    const [one, other] = [this.pingOf(a), this.pingOf(b)]
-    return (one?.lastEpoch ?? 0) - (other?.lastEpoch ?? 0) || (one?.last ?? 0) - (other?.last ?? 0)
+    return compareLogEnds(this.pingOf(a), this.pingOf(b))
   }
+}
+
+/** The epoch of the last entry counts first: a deposed primary may have appended any number of entries that nobody acknowledged. */
+function compareLogEnds(one: Ping | null, other: Ping | null): number {
+  return (one?.lastEpoch ?? 0) - (other?.lastEpoch ?? 0) || (one?.last ?? 0) - (other?.last ?? 0)
 }

@@ -15,8 +15,8 @@ export interface Ping {
   readonly last: number
   readonly lastEpoch: number
   readonly lost: boolean
-  /** It was the primary of this epoch before it started again, and wants a new epoch. */
-  readonly idle: boolean
+  /** The last entry that clients may have been told of while this incarnation was last the primary. */
+  readonly promised: number
   readonly life: number
   /** On the server's own clock; comes back with the answer. */
   readonly sentUs: number
@@ -31,8 +31,18 @@ export interface Ping {
 
 export type PeerMessage =
   | Ping
-  /** The monitor's answer. `leaseUs`: the primary may serve for so long, counted from when it sent the ping; 0: it gets no lease. */
-  | { readonly type: 'map'; readonly map: RoleMap; readonly leaseUs: number; readonly sentUs: number; readonly life: number }
+  /**
+   * The monitor's answer. `leaseUs`: the primary may serve for so long, counted from when it sent the ping; 0: it gets no lease.
+   * `confirms`: the monitor has heard the primary, and no longer assumes that it has answered nobody.
+   */
+  | {
+      readonly type: 'map'
+      readonly map: RoleMap
+      readonly confirms: boolean
+      readonly leaseUs: number
+      readonly sentUs: number
+      readonly life: number
+    }
   /** The primary's log. `round` is its own number; without entries it only says that it is there. */
   | {
       readonly type: 'ship'
@@ -89,7 +99,7 @@ const SHAPES: Readonly<Record<PeerMessage['type'], Shape>> = {
     last: isCount,
     lastEpoch: isCount,
     lost: flag,
-    idle: flag,
+    promised: isCount,
     life: isCount,
     sentUs: isCount,
     whole: listOf(node, MOST_SERVERS),
@@ -97,7 +107,7 @@ const SHAPES: Readonly<Record<PeerMessage['type'], Shape>> = {
     lives: listOf(isLife, MOST_SERVERS),
     silent: listOf(node, MOST_SERVERS),
   },
-  map: { map: isRoleMap, leaseUs: isCount, sentUs: isCount, life: isCount },
+  map: { map: isRoleMap, confirms: flag, leaseUs: isCount, sentUs: isCount, life: isCount },
   ship: {
     epoch: isCount,
     round: isCount,

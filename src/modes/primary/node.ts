@@ -1,7 +1,9 @@
 /** A server of primary mode: takes a step's inputs in order, then does what they have made possible, once. */
+
 import { assert, unreachable } from '../../machine/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
+import { reached } from '../../machine/situations.ts'
 import type { NodeRoleOptions, Settings } from '../mode.ts'
 import { answer, semiDeadlineUs, tellOfPrimary } from './answers.ts'
 import { dropReplaced, handleWanted, handleWhole, writeWhole } from './copies.ts'
@@ -15,6 +17,7 @@ import { handleOpen, handleRead, handleWrite } from './requests.ts'
 import { beAsNew, learnMap } from './roles.ts'
 import { readOptions, settings } from './settings.ts'
 import { handleShipped, reportOf, ship } from './shipping.ts'
+import { situations } from './situations.ts'
 import { ServerState } from './state.ts'
 
 export class PrimaryNode implements Machine {
@@ -80,6 +83,7 @@ export class PrimaryNode implements Machine {
       state.lost = true
       state.storeMap()
       state.emit('lost-disk')
+      reached(situations.diskLost)
     }
   }
 
@@ -134,24 +138,24 @@ export class PrimaryNode implements Machine {
     }
   }
 
-  #hearMonitor({ map, leaseUs, sentUs, life }: Extract<PeerMessage, { type: 'map' }>): void {
+  #hearMonitor({ map, confirms, leaseUs, sentUs, life }: Extract<PeerMessage, { type: 'map' }>): void {
     const state = this.#state
     learnMap(state, map)
     // What a former life asked was asked on another clock, and perhaps before it lost its disk.
     if (life !== state.life || map.epoch !== state.map.epoch) return
     if (state.lost && map.others.includes(state.id)) beAsNew(state)
+    if (confirms && state.duty !== null) state.duty.isConfirmed = true
     renewLease(state, leaseUs, sentUs)
   }
 
   #ping(): void {
     const state = this.#state
-    const { log, map, lost, life, nowUs, options } = state
+    const { log, map, lost, promised, life, nowUs, options } = state
     state.nextPingUs = nowUs + options.pingUs
     const lastEpoch = log.epochAt(log.durable) ?? 0
     for (const monitor of this.#monitors) {
       const place = { last: log.durable, lastEpoch, epoch: map.epoch }
-      const idle = map.primary === state.id && state.duty === null && !lost
-      state.send(monitor, { type: 'ping', ...place, lost, idle, life, sentUs: nowUs, ...reportOf(state) })
+      state.send(monitor, { type: 'ping', ...place, lost, promised, life, sentUs: nowUs, ...reportOf(state) })
     }
   }
 

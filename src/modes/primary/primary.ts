@@ -13,7 +13,8 @@ import { PrimaryNode } from './node.ts'
 import { predict } from './predict.ts'
 import { followersIn } from './role-map.ts'
 import { presets, readOptions, refuse, settings } from './settings.ts'
-import { describe, face, primaryOf, readMonitor, readStatus, subjects, summarize } from './view.ts'
+import { situations } from './situations.ts'
+import { deadEnd, describe, face, primaryOf, readMonitor, readStatus, subjects, summarize } from './view.ts'
 import { PrimaryWatch } from './watch.ts'
 
 export const primary: Mode = {
@@ -40,6 +41,7 @@ export const primary: Mode = {
       help: 'makes this server the primary, once it has the whole log',
       examples: ['promote n2', 'promote backup'],
       done: (node) => `${node} is the primary`,
+      explainsTimeout: true,
     },
   ],
   membership: (nodes) => {
@@ -55,10 +57,12 @@ export const primary: Mode = {
   helpers: monitorIds,
   createHelper: (options) => {
     const make: MakeDecider = (keeper) => new Appointer(options, keeper)
-    return options.helpers.length === 1 ? new Alone(make, options.bug === 'forget-map') : new OnRaft(options, make)
+    return options.helpers.length === 1 ? new Alone(make, options.bug === 'forget-map') : new OnRaft(options, make, true)
   },
   refuse,
   predict,
+  deadEnd: (_, monitors) => deadEnd(monitors),
+  situations: Object.values(situations),
   settlesMs: (given) => {
     const { silenceUs, leaseUs } = readOptions(given)
     return (2 * silenceUs + (Number.isFinite(leaseUs) ? leaseUs : 0)) / 1_000

@@ -101,14 +101,17 @@ export function isAbout(value: unknown): value is About {
 export interface Appointment {
   readonly map: RoleMap
   readonly whole: readonly EndpointId[]
+  /** No lease that may be running is longer than this. Records of earlier versions lack it. */
+  readonly leaseUs?: number
 }
 
-export function writeAppointment({ map, whole }: Appointment): string {
-  return JSON.stringify([map, whole])
+export function writeAppointment({ map, whole, leaseUs }: Appointment): string {
+  return JSON.stringify([map, whole, leaseUs])
 }
 
 /** Null for anything else. */
 export function readAppointment(text: string | null): Appointment | null {
-  const [map, whole] = text === null ? [] : (JSON.parse(text) as unknown[])
-  return isRoleMap(map) && Array.isArray(whole) && whole.every(node) ? { map, whole } : null
+  const [map, whole, leaseUs] = text === null ? [] : (JSON.parse(text) as unknown[])
+  if (!isRoleMap(map) || !Array.isArray(whole) || !whole.every(node)) return null
+  return isCount(leaseUs) ? { map, whole, leaseUs } : { map, whole }
 }

@@ -1,7 +1,10 @@
 /** What a server's records come to when it starts. */
+
 import { assert } from '../../machine/assert.ts'
+import { reached } from '../../machine/situations.ts'
 import { partsOf } from '../led/chunks.ts'
 import { decodeRecord, type ServerRecord } from './record.ts'
+import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
 type StateRecord = Extract<ServerRecord, { kind: 'state' }>
@@ -39,6 +42,7 @@ function restore(state: ServerState, records: readonly ServerRecord[], { series,
     record.kind === 'chunk' && record.series === series
   const chunks = records.filter(isChunk).map(({ bytes }) => bytes)
   assert(chunks.length === about.chunks, `the store up to entry ${about.index} has ${chunks.length} of ${about.chunks} chunks`)
+  reached(situations.restartedFromSnapshot)
   state.store.restore(partsOf(chunks))
   state.log.restartBehind(about.index, about.epochs, about.digest)
   state.whole = { about, chunks }

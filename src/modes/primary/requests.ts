@@ -1,6 +1,8 @@
 /** What clients ask of a server. */
+
 import type { EndpointId } from '../../machine/contract.ts'
 import { PROBE_KEY } from '../../machine/ids.ts'
+import { reached } from '../../machine/situations.ts'
 import type { ClientCommand } from '../led/command.ts'
 import type { ClientMessage, NodeReply, RefusalCode, Seen } from '../led/messages.ts'
 import { hasSeen, type StoreResult } from '../led/store.ts'
@@ -11,6 +13,7 @@ import { refuseClient } from './answers.ts'
 import { type Duty, MOST_PENDING } from './duty.ts'
 import { mayServe } from './lease.ts'
 import { beginRound } from './shipping.ts'
+import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
 type Of<T extends ClientMessage['type']> = Extract<ClientMessage, { type: T }>
@@ -42,6 +45,7 @@ export function handleWrite(state: ServerState, client: EndpointId, ask: Of<'wri
   state.attempts.take(session, attempt)
   const known = state.store.session(session)
   if (hasSeen(known, serial) && state.bug !== 'no-sessions') {
+    reached(situations.writeRepeated)
     // It was applied before, perhaps a moment ago: its answer waits for the others as the first one does.
     if (serial === known.serial && known.result !== null) hold(state, duty, asked, known.result, true)
     return
@@ -126,6 +130,7 @@ function isBehind({ log, bug }: ServerState, seen: Seen | undefined): boolean {
 /** Without a lease a read needs a round that begins after it came. */
 function confirmingRound(state: ServerState, duty: Duty): number {
   if (Number.isFinite(state.options.leaseUs) || state.options.replication !== 'sync' || state.map.backups.length === 0) return 0
+  reached(situations.readConfirmedByRound)
   // Reads that come in one step share a round.
   if (duty.roundAtUs !== state.nowUs) beginRound(state, duty)
   duty.roundAtUs = state.nowUs

@@ -1,7 +1,9 @@
 /** What a server does when it learns who is what. */
+import { reached } from '../../machine/situations.ts'
 import { refuseClient } from './answers.ts'
 import { takeDuty } from './duty.ts'
 import type { RoleMap } from './role-map.ts'
+import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
 /** Only a newer map changes anything. */
@@ -18,6 +20,7 @@ export function learnMap(state: ServerState, map: RoleMap): void {
 
 /** The monitor has heard of the loss, and counts this server no more: it is as good as a new one. */
 export function beAsNew(state: ServerState): void {
+  reached(situations.diskLossNoted)
   state.lost = false
   state.storeMap()
   state.nextPingUs = state.nowUs
@@ -29,6 +32,7 @@ function dismiss(state: ServerState): void {
   state.leaseUntilUs = Number.NEGATIVE_INFINITY
   if (duty === null) return
   state.duty = null
+  if (duty.pending.length > 0) reached(situations.deposedWithPending)
   state.emit('was-replaced', { epoch: map.epoch, primary: map.primary, waiting: duty.pending.length })
   for (const { client, reply, attempt, isWrite } of duty.pending) {
     refuseClient(state, { client, request: reply.request, attempt }, isWrite ? 'stepped-down' : 'no-leader', !isWrite)

@@ -1,10 +1,13 @@
 /** The primary's log on its way to the others, and what they say of it. */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { sendWhole } from './copies.ts'
 import type { Duty } from './duty.ts'
 import { mayServe } from './lease.ts'
 import { MOST_SHIPPED_BYTES, type PeerMessage, type Ping } from './messages.ts'
 import type { Shipment } from './shipment.ts'
+import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
 /** One step sends a server at most this many messages. */
@@ -18,7 +21,10 @@ export function ship(state: ServerState): void {
   if (duty === null) return
   if (state.nowUs >= duty.nextRoundUs) beginRound(state, duty)
   for (const shipment of duty.shipments.values()) {
-    if (shipment.isKnown && !shipment.needsWhole && shipment.next < state.log.first) shipment.needsWhole = true
+    if (shipment.isKnown && !shipment.needsWhole && shipment.next < state.log.first) {
+      reached(situations.logTrimmedPastFollower)
+      shipment.needsWhole = true
+    }
     if (shipment.needsWhole) sendWhole(state, shipment)
     for (let sent = 0; sent < MOST_A_STEP && shipment.mayShip && shipment.next <= state.log.last; sent++) shipEntries(state, shipment)
   }
@@ -74,7 +80,10 @@ export function handleShipped(
   shipment.round = Math.max(shipment.round, Math.min(round, duty.round))
   shipment.end = { last, lastEpoch }
   if (last === 0 || log.epochAt(last) === lastEpoch) shipment.has(last, life, state.nowUs)
-  else shipment.strays(life)
+  else {
+    reached(situations.logDiverged)
+    shipment.strays(life)
+  }
 }
 
 /** Who has everything that was answered before this epoch; who is so close that writes may wait for him; and who does not answer. For the monitor. */

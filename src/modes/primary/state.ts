@@ -43,6 +43,8 @@ export class ServerState {
   heardServingUs = Number.NEGATIVE_INFINITY
   /** The last entry for which it has told a client that its write is done. */
   answered = 0
+  /** The last entry that clients may have been told of while it was last the primary: what it took over, and what was settled since. */
+  promised = 0
   /** Reads that it has answered as the primary. */
   reads = 0
   /** Entries that it had to give up, since a newer primary does not have them; and how many of them it had answered. */

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode, some } from '../../machine/ids.ts'
 import type { Face, LogStrip, Weight } from '../face.ts'
-import type { Concern, NodeView, Settings, StatusFact, SubjectSpec, Summary } from '../mode.ts'
+import type { Concern, DeadEnd, NodeView, Settings, StatusFact, SubjectSpec, Summary } from '../mode.ts'
 import type { MonitorStatus } from './appointing.ts'
 import type { Role, ServerStatus } from './inspect.ts'
 import { readOptions } from './settings.ts'
@@ -19,6 +19,12 @@ export function readStatus(status: unknown): ServerStatus | null {
 
 export function readMonitor(status: unknown): MonitorStatus | null {
   return typeof status === 'object' && status !== null && 'role' in status && 'waitsFor' in status ? (status as MonitorStatus) : null
+}
+
+/** What the deciding monitor says that only an operator can resolve. */
+export function deadEnd(monitors: readonly NodeView[]): DeadEnd | null {
+  const said = monitors.flatMap(({ state, status }) => (state === 'live' ? (readMonitor(status) ?? []) : []))
+  return said.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)[0]?.deadEnd ?? null
 }
 
 export function fresh(nodes: readonly NodeView[]): readonly Seen[] {
@@ -178,6 +184,7 @@ const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string 
   'became-primary': (node, { epoch }) => `${node} is the primary, epoch ${epoch}`,
   'was-replaced': (node, { epoch }) => `${node} knows that it is no longer the primary, epoch ${epoch}`,
   'takes-away': (node, { primary, epoch }) => `${node} removes ${primary} as the primary, epoch ${epoch}`,
+  'compares-logs': (node, { primary, epoch }) => `${node} compares the logs, since the primary ${primary} has restarted, epoch ${epoch}`,
   appoints: () => null,
   'lease-over': (node) => `${node} has no lease any more, and answers nobody`,
   'answers-alone': (node, { after }) => `${node} answers without a backup: none kept up for ${after} ms`,

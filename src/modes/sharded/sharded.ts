@@ -12,6 +12,7 @@ import { bugs } from './bugs.ts'
 import { clusterCommands, commands } from './commands.ts'
 import { ShardController } from './controller.ts'
 import { controllerIds } from './controller-ids.ts'
+import { deadEnd } from './dead-end.ts'
 import { glossary } from './glossary.ts'
 import { ORDERS } from './messages.ts'
 import { OwnedParts } from './owned-parts.ts'
@@ -78,6 +79,7 @@ export const sharded: Mode = {
     return whyNoTables(given, placement) ?? refuseRaft(given)
   },
   predict,
+  deadEnd,
   ...raftTimes(raft),
   subjects: [...OF_A_NODE, ...controllerSubjects],
   summarize,

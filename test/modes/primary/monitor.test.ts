@@ -3,104 +3,7 @@
  * the same, though here a view may have many backups, and a primary is chosen in two steps.
  */
 import { describe, expect, test } from 'vitest'
-import type { EndpointId, Input, Machine, Output } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import type { MonitorStatus } from '../../../src/modes/primary/appointing.ts'
-import type { PeerMessage, Ping } from '../../../src/modes/primary/messages.ts'
-import { primary } from '../../../src/modes/primary/primary.ts'
-import type { RoleMap } from '../../../src/modes/primary/role-map.ts'
-
-const MS = 1_000
-const SECOND = 1_000_000
-
-type Said = Partial<Omit<Ping, 'type'>>
-
-/** A monitor, and servers that say what the test has them say. */
-class Watched {
-  readonly #records: Uint8Array[] = []
-  #monitor: Machine
-  #life = 0
-  #stored = 0
-  nowUs = 10 * SECOND
-  readonly #nodes: readonly EndpointId[]
-  readonly #settings: Readonly<Record<string, string>>
-
-  constructor(servers = 3, settings: Readonly<Record<string, string>> = {}) {
-    this.#nodes = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
-    this.#settings = settings
-    this.#monitor = this.#begin()
-  }
-
-  #begin(): Machine {
-    const monitor = primary.createHelper?.({
-      id: 'v0',
-      nodes: this.#nodes,
-      helpers: ['v0'],
-      settings: this.#settings,
-      bug: 'none',
-      random: seeded('v0'),
-    })
-    if (monitor === undefined) throw new Error('the mode has a monitor')
-    const start: Input = { kind: 'start', log: [...this.#records], bulk: [], lostDisk: false, incarnation: ++this.#life }
-    this.#stored = this.#records.length
-    monitor.step({ nowUs: this.nowUs, wallMs: 0, inputs: [start] })
-    return monitor
-  }
-
-  restart(): void {
-    this.#monitor = this.#begin()
-  }
-
-  feed(inputs: readonly Input[]): Output {
-    const output = this.#monitor.step({ nowUs: this.nowUs, wallMs: 0, inputs })
-    this.#records.push(...output.store.map(({ bytes }) => bytes))
-    this.#stored += output.store.length
-    if (output.store.length > 0) this.feed([{ kind: 'stored', stream: 'log', upTo: this.#stored }])
-    return output
-  }
-
-  get map(): RoleMap {
-    return (this.#monitor.inspect({ what: 'status' }) as MonitorStatus).map
-  }
-
-  get waitsFor(): string | null {
-    return (this.#monitor.inspect({ what: 'status' }) as MonitorStatus).waitsFor
-  }
-
-  /** These say that they are there, with the newest epoch. The primary says that all backups have everything, unless told otherwise. */
-  ping(ids: readonly EndpointId[], said: Said = {}): void {
-    for (const id of ids) {
-      const { epoch, backups, primary } = this.map
-      const whole = id === primary ? backups : []
-      const place = { epoch, last: 0, lastEpoch: 0, lost: false, idle: false, life: 1, sentUs: this.nowUs }
-      const lives = this.#nodes.map((node) => [node, 1] as const)
-      const message: PeerMessage = { type: 'ping', ...place, whole, near: whole, lives, silent: [], ...said }
-      this.feed([{ kind: 'message', from: id, message }])
-    }
-  }
-
-  /** So much time passes, in which these ping. */
-  pass(us: number, ids: readonly EndpointId[], said: Said = {}): void {
-    for (const endUs = this.nowUs + us; this.nowUs < endUs; ) {
-      this.nowUs += 100 * MS
-      this.ping(ids, said)
-      this.feed([{ kind: 'tick' }])
-    }
-  }
-
-  ask(node: EndpointId, term = 0): unknown {
-    const message = { type: 'change', request: 'r1', attempt: 1, f: 'promote', node, standby: false, term, index: 0 }
-    const { send, sendAfter } = this.feed([{ kind: 'message', from: 'c1', message }])
-    return [...send, ...sendAfter].find(({ message: { type } }) => type === 'change-reply')?.message
-  }
-}
-
-function running(settings: Readonly<Record<string, string>> = {}): Watched {
-  const watched = new Watched(3, settings)
-  for (let i = 0; i < 3; i++) watched.ping(['n1', 'n2', 'n3'])
-  expect(watched.map).toMatchObject({ primary: 'n1', backups: ['n2', 'n3'] })
-  return watched
-}
+import { MS, running, SECOND, Watched } from './watched.ts'
 
 describe('who becomes the primary', () => {
   test('the first one, once all have been heard (startup view, primary initialized, backup initialized)', () => {
@@ -127,7 +30,7 @@ describe('who becomes the primary', () => {
     const { epoch } = watched.map
     expect(watched.map).toMatchObject({ primary: 'n2', others: ['n1'] })
     watched.ping(['n1', 'n3'])
-    watched.ping(['n2'], { epoch: before, near: ['n1', 'n3'], silent: ['n3'], idle: true })
+    watched.ping(['n2'], { epoch: before, near: ['n1', 'n3'], silent: ['n3'] })
     expect(watched.map.epoch).toBe(epoch)
     watched.ping(['n2'], { near: ['n1', 'n3'] })
     expect(watched.map).toMatchObject({ epoch: epoch + 1, primary: 'n2', backups: ['n1', 'n3'] })
@@ -230,8 +133,10 @@ describe('who becomes the primary', () => {
   test('a primary that starts again gets a new epoch, and stays the primary', () => {
     const watched = running()
     const { epoch } = watched.map
-    watched.ping(['n1'], { life: 2, idle: true })
-    expect(watched.map).toMatchObject({ epoch: epoch + 1, primary: 'n1', life: 2, backups: ['n2', 'n3'] })
+    watched.ping(['n1'], { life: 2 })
+    watched.ping(['n2', 'n3'])
+    watched.ping(['n1'], { life: 2 })
+    expect(watched.map).toMatchObject({ epoch: epoch + 2, primary: 'n1', life: 2, backups: ['n2', 'n3'] })
   })
 })
 
@@ -266,6 +171,8 @@ describe('the monitor itself', () => {
 describe('promote', () => {
   test('a copy of the question that comes late does nothing', () => {
     const watched = running()
+    watched.ask('n2', 1)
+    watched.pass(100 * MS, ['n1', 'n2', 'n3'])
     expect(watched.ask('n2', 1)).toMatchObject({ state: 'ask-again' })
     expect(watched.map.primary).toBe('n1')
   })
@@ -293,7 +200,9 @@ describe('promote', () => {
   test('refuses, in one line, what cannot be', () => {
     const watched = running()
     watched.pass(2 * SECOND, ['n1', 'n2'])
-    expect(watched.ask('n3', watched.map.epoch)).toMatchObject({ state: 'refused', why: 'n3 does not answer' })
+    expect(watched.ask('n3')).toMatchObject({ state: 'waiting', term: 0 })
+    watched.pass(SECOND, ['n1', 'n2'])
+    expect(watched.ask('n3')).toMatchObject({ state: 'refused', why: 'n3 does not answer; recover brings it back, or promote n1' })
     expect(watched.ask('n9', watched.map.epoch)).toMatchObject({ state: 'refused', why: 'there is no server n9' })
     expect(watched.map.primary).toBe('n1')
   })

@@ -54,7 +54,7 @@ test('a message with a field of another kind is dropped', () => {
     last: 0,
     lastEpoch: 0,
     lost: false,
-    idle: false,
+    promised: 0,
     life: 1,
     sentUs: 5,
     whole: [],

@@ -1,0 +1,102 @@
+/** Each answer of promote is true, and a refusal names the command that helps. So does the dead end that recover reports. */
+import { expect, test } from 'vitest'
+import { councilDeadEnd } from '../../../src/modes/council/dead-end.ts'
+import type { NodeView } from '../../../src/modes/mode.ts'
+import { deadEnd } from '../../../src/modes/primary/view.ts'
+import { Cluster } from './cluster.ts'
+
+function written(settings: Readonly<Record<string, string>> = {}): Cluster {
+  const cluster = new Cluster({ settings })
+  cluster.ask('c1', 'put', 'city', 'Oslo')
+  cluster.untilWhole(2)
+  return cluster
+}
+
+function wipe(cluster: Cluster, ...ids: string[]): void {
+  for (const id of ids) {
+    cluster.kill(id)
+    cluster.world.wipe(cluster.server(id))
+    cluster.restart(id)
+  }
+}
+
+function monitors({ world }: Cluster): readonly NodeView[] {
+  return world.helpers.map((one) => ({ id: one.id, state: 'live', status: one.inspect({ what: 'status' }), statusAgeMs: 0 }))
+}
+
+test('a wiped primary is refused under failover=manual, and the server that is named takes over', () => {
+  const cluster = written({ failover: 'manual' })
+  wipe(cluster, 'n1')
+  expect(cluster.ask('c2', 'promote', 'n1')).toMatchObject({ outcome: 'fail', why: 'n1 lost its disk; n2 has the data: promote n2' })
+  expect(deadEnd(monitors(cluster))?.why).toMatch(/: promote n2$/)
+  expect(cluster.ask('c2', 'promote', 'n2').outcome).toBe('ok')
+  expect(deadEnd(monitors(cluster))).toBe(null)
+  expect(cluster.get('city')).toBe('Oslo')
+})
+
+test('under failover=auto it is promoted once it has caught up', () => {
+  const cluster = written()
+  wipe(cluster, 'n1')
+  expect(cluster.ask('c2', 'promote', 'n1').outcome).toBe('ok')
+  expect(cluster.get('city', { via: 'n1', timeoutMs: 50 })).toBe('Oslo')
+})
+
+test('a primary that has just died is not reported as the primary', () => {
+  const cluster = written({ failover: 'manual' })
+  cluster.kill('n1')
+  const why = 'n1 does not answer; recover brings it back, or promote n2'
+  expect(cluster.ask('c2', 'promote', 'n1')).toMatchObject({ outcome: 'fail', code: 'refused', why })
+})
+
+test('a server that is still starting is waited for', () => {
+  const cluster = written()
+  cluster.kill('n1')
+  cluster.primary()
+  const asked = cluster.begin('c2', 'promote', 'n1')
+  cluster.pass(500)
+  cluster.restart('n1')
+  cluster.until('promote is answered', () => cluster.answered(asked))
+  expect(cluster.answer(asked)?.outcome).toBe('ok')
+  expect(cluster.primary()).toBe('n1')
+})
+
+test('where only older copies are left, the advice to wipe the monitor brings them back', () => {
+  const cluster = written()
+  cluster.cut(['n2', 'n3'], ['n1', 'v0'])
+  cluster.untilWhole(0)
+  cluster.kill('n1')
+  cluster.world.network.heal()
+  expect(cluster.ask('c2', 'promote', 'n2').why).toMatch(/^n2 may lack acknowledged writes; the data are on n1, .*: try recover$/)
+  cluster.restart('n1')
+  wipe(cluster, 'n1')
+  expect(cluster.ask('c2', 'promote', 'n2').why).toMatch(/^n1 lost the disk, and n2 n3 may lack .*: wipe v0, then recover$/)
+  wipe(cluster, 'v0')
+  expect(cluster.get('city')).toBe('Oslo')
+})
+
+test('where every disk is lost, only reset helps', () => {
+  const cluster = written()
+  wipe(cluster, 'n1', 'n2', 'n3')
+  expect(cluster.ask('c2', 'promote', 'n2').why).toMatch(/only reset helps$/)
+})
+
+test('without a monitor the answer says so', () => {
+  const cluster = written()
+  cluster.kill('v0')
+  expect(cluster.ask('c2', 'promote', 'n2', null, { timeoutMs: 500 })).toMatchObject({
+    outcome: 'fail',
+    why: 'the monitor does not answer: try recover',
+  })
+})
+
+test('two wiped monitors of three are a dead end, and wiping the third ends it', () => {
+  const cluster = written({ controller: 'raft' })
+  wipe(cluster, 'v0', 'v1')
+  cluster.pass(2_500)
+  expect(councilDeadEnd(monitors(cluster))?.why).toMatch(/^v0 v1 lost the disk .* wipe v2, then recover$/)
+  expect(cluster.ask('c2', 'promote', 'n2', null, { timeoutMs: 500 }).why).toBe('no majority of the monitors answers: try recover')
+  wipe(cluster, 'v2')
+  cluster.pass(1)
+  expect(councilDeadEnd(monitors(cluster))).toBe(null)
+  expect(cluster.get('city')).toBe('Oslo')
+})
