@@ -137,3 +137,8 @@ it.each([
   for (const _ of [1, 2]) expect(await cli(argv)).toMatchObject({ code: 0, stderr: '' })
   expect(handIns(argv[3] ?? '')).toEqual(numbers)
 })
+
+it('control characters in a table are shown as escapes on standard output', async () => {
+  const table = written(read(await marked(['ada'])).replace('ada', 'a\u202ed\x1b[2Ja'))
+  expect((await cli(['join', table, '--csv', '-'])).stdout).toContain('\r\na\\u202ed\\x1b[2Ja,')
+})

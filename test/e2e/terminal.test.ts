@@ -81,7 +81,7 @@ describe.skipIf(skipped)(`the built lab on a real terminal${skipped ? ' (skipped
     type('\x03')
     await sees(/left 130/)
     // The terminal breaks the line where it must, as it is the one to copy.
-    expect(text().replace(/\s/g, '')).toMatch(/thesameagain:node\S+splitbrain\.js--moderaft--nodes3--seed7/)
+    expect(text().replace(/[\s\\]/g, '')).toMatch(/thesameagain:node\S+splitbrain\.js--moderaft--nodes3--seed7/)
     expect(text()).toMatch(/type check for a full verdict.*\n?.*look back: .* replay/)
     expect(settings('after')).toBe(settings('before'))
     expect(settings('after')).toMatch(/[^-]icanon/)

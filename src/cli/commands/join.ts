@@ -1,9 +1,11 @@
 /** `splitbrain join RESULTS…`: what several machines did with `--shard`, as one table and one page. */
+
 import { copyFileSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, parse } from 'node:path'
 import { EnvironmentFailure, messageOf } from '../../host/failure.ts'
 import { joinMarks } from '../../lab/marking/join-marks.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { escapeControls } from '../../machine/control-characters.ts'
 import { type Gaps, gapsOf } from '../../machine/shard-gaps.ts'
 import { joinRuns, readRun } from '../../report/join-runs.ts'
 import { toJson } from '../../report/json.ts'
@@ -70,7 +72,8 @@ export async function joinCommand(context: Context, paths: readonly string[], { 
     }
   }
   if (marks !== null && csv !== undefined) {
-    if (csv === '-') context.stdout.write(marks.text)
+    // Cells come from other people's tables, and may reach a terminal here. Carriage returns are the table's line ends.
+    if (csv === '-') context.stdout.write(marks.text.replace(/[^\r]+/g, escapeControls))
     else writeOutput(csv, marks.text)
     print(people, [`${marks.students} students in one table`])
     codes.push(tell(context, marks))

@@ -81,6 +81,12 @@ describe('what cannot be taken', () => {
     expect(reason(open + fine)).toEqual([true, 'ada.md:1: this block is not closed before the next one, in line 4', undefined])
     const misspelt = 'ada.md:1: the key has no block lab todo crush. Did you mean crash?'
     expect(reason(fence('lab todo crush', '> kill n1') + fine)).toEqual([true, none, undefined, misspelt])
+    expect(reason(`${'- '.repeat(500)}deep\n\n${CRASH}${fine}`)).toEqual([true, undefined, undefined])
+    expect(reason(`${fine}<pre>\n${CRASH}`)).toEqual([
+      true,
+      expect.stringContaining('line 5: this block is hidden by the <pre>'),
+      undefined,
+    ])
     expect(reason('')).toEqual([false, none, 'ada.md has no block lab todo back'])
     expect(reason('\u0000\ufffd'.repeat(1000))).toEqual([false, none, 'ada.md has no block lab todo back'])
   })
