@@ -9,7 +9,7 @@ export interface Request {
   readonly via?: EndpointId
   /** The mode's own options, as typed: `r w quorum blind context`. */
   readonly options?: Readonly<Record<string, string>>
-  /** It changes the cluster and no data, and `key` is a node. */
+  /** It is about the cluster and not the clients' data: `key` is a node, a part, or a key that the mode itself writes. */
   readonly about?: 'cluster'
 }
 

@@ -211,6 +211,8 @@ export interface Mode {
   createHelper?(options: HelperRoleOptions): Machine
   /** Why a cluster of this many nodes cannot have these settings, each of which is right alone: `n=7 is more than 5 nodes`; null if it can. */
   refuse?(settings: Settings, nodes: number): string | null
+  /** The mode itself writes this key, with operations that no history has. Reads of it are recorded, but no check judges them. */
+  isInternalKey?(key: string, settings: Settings): boolean
   /** The key of the probe's next question: whatever it is asked about, it is one that nobody writes. PROBE_KEY if left out. */
   probeKey?(turn: number, settings: Settings): string
   predict(view: FaultView): PredictedHealth

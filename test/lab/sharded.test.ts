@@ -13,6 +13,13 @@ it('a second group gets its share while clients go on, and every write counts on
   await must('check nothing-lost', 'check linearizable')
 })
 
+it('a row that is read as a key is not judged as one', async () => {
+  await must('insert users 101 Ada L Oslo Norway Normal null timeout=10s')
+  expect(await say('get users@p16/101 timeout=10s')).toMatch(/^fname=Ada /)
+  expect(await say('del users@p16/101')).toMatch(/^fail refused: /)
+  await must('get users@p16/ timeout=10s', 'put users all timeout=10s', 'check nothing-lost', 'check linearizable', 'check tables')
+})
+
 it('what cannot be is refused in one line, and changes nothing', async () => {
   // On a busy machine the first test's last parts may still be on their way.
   await must('expect moving(v0) = 0 within 60s')

@@ -200,7 +200,8 @@ export class Run {
 
   /** One operation of a client, in its turn, recorded. `until`: once this is aborted nobody waits for it. */
   async operate(id: EndpointId, request: Request, until?: AbortSignal): Promise<OperationResult> {
-    return (await this.client(id)).invoke(request, until === undefined ? {} : { until })
+    const isInternal = this.mode.isInternalKey?.(request.key, this.settings) === true
+    return (await this.client(id)).invoke(isInternal ? { ...request, about: 'cluster' } : request, until === undefined ? {} : { until })
   }
 
   /** Brings the shim to the plan, all links in one turn, and tells clients their side. */

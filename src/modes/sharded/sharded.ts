@@ -22,6 +22,7 @@ import { TableClient } from './tables/client.ts'
 import { FragmentReader } from './tables/fragment-reader.ts'
 import { whyNoTables } from './tables/known.ts'
 import { dataCommands } from './tables/operations.ts'
+import { tableOfKey } from './tables/reserved-keys.ts'
 import { controllerSubjects, describe, face, parts, predict, readController, summarize } from './view.ts'
 import { ShardWatch } from './watch.ts'
 
@@ -54,6 +55,7 @@ export const sharded: Mode = {
   clusterCommands,
   commands,
   dataCommands,
+  isInternalKey: (key, given) => tableOfKey(key, given) !== null,
   // A controller that lost its disk is whole once it has the map again.
   remembers: (status) => readStatus(status)?.lostDisk === false || (readController(status)?.version ?? 0) > 0,
   createNode: (options) => {

@@ -17,15 +17,17 @@ import { SubClient } from '../../led/sub-client.ts'
 import type { ClientRoleOptions } from '../../mode.ts'
 import { ALWAYS_ONCE } from '../../rpc.ts'
 import { ShardClient } from '../client.ts'
-import { parseTold } from '../messages.ts'
+import { ORDERS, parseTold } from '../messages.ts'
 import { isDirectory, type Placement, placeOf } from '../placement.ts'
 import { readOptions } from '../settings.ts'
 import { NO_MAP, partAt, type ShardMap } from '../shard-map.ts'
-import { allRowsKey } from './keys.ts'
+import { allRowsKey, asksForAllRows } from './keys.ts'
 import { tableNamed, tableNames } from './known.ts'
 import { workOf } from './operations.ts'
+import { readRecord } from './record.ts'
+import { tableOfKey, whyReserved } from './reserved-keys.ts'
 import { isTableOperation, type TableOperation } from './schema.ts'
-import type { Answer, Ask, Scene, Work } from './work.ts'
+import { type Answer, type Ask, refused, type Scene, type Work } from './work.ts'
 
 /** A map that this client has is as good as one that comes from a controller. */
 const FROM = 'v0'
@@ -50,6 +52,8 @@ export class TableClient implements Machine {
   /** Each asks one fragment at a time. */
   readonly #lanes: SubClient[] = []
   readonly #queue: Asked[] = []
+  /** The ids of `get` operations under way that read the key of a row. */
+  readonly #rowReads = new Set<number>()
   #job: Job | null = null
   #map: ShardMap = NO_MAP
   #reach: Extract<Control, { type: 'reach' }>['nodes'] = null
@@ -66,7 +70,10 @@ export class TableClient implements Machine {
 
   step({ nowUs, wallMs, inputs }: StepInput): Output {
     this.#nowUs = nowUs
-    const output = this.#keys.step({ nowUs, wallMs, inputs: inputs.filter((input) => !this.#take(input)) })
+    // Taking an input may refuse an operation at once.
+    this.#output = emptyOutput()
+    const ofKeys = this.#keys.step({ nowUs, wallMs, inputs: inputs.filter((input) => !this.#take(input)) })
+    const output = { ...ofKeys, results: [...this.#output.results, ...ofKeys.results.map((result) => this.#shown(result))] }
     this.#output = output
     this.#work()
     output.deadlineUs = Math.min(output.deadlineUs, ...this.#lanes.map((lane) => lane.deadlineUs))
@@ -87,9 +94,26 @@ export class TableClient implements Machine {
       this.#reach = control.nodes
       for (const lane of this.#lanes) lane.reach(control.nodes)
     }
-    if (control.type !== 'invoke' || !isTableOperation(control.operation.f)) return false
+    if (control.type !== 'invoke') return false
+    if (!isTableOperation(control.operation.f)) return this.#guard(control.operation)
     this.#queue.push({ operation: control.operation, f: control.operation.f })
     return true
+  }
+
+  /** True if an operation on a key was refused because the key belongs to tables. */
+  #guard(operation: Operation): boolean {
+    const { id, f, key } = operation
+    if (ORDERS.some((name) => name === f)) return false
+    const why = whyReserved(operation, this.#options.settings)
+    if (why !== null) this.#end(operation, refused('refused', why))
+    else if (tableOfKey(key, this.#options.settings) !== null && !asksForAllRows(key)) this.#rowReads.add(id)
+    return why !== null
+  }
+
+  /** `get` of a row shows its columns without the bookkeeping, and nothing for a tombstone. */
+  #shown(result: OperationResult): OperationResult {
+    const isRow = this.#rowReads.delete(result.id)
+    return isRow && typeof result.value === 'string' ? { ...result, value: readRecord(result.value).columns } : result
   }
 
   #hear(from: string, message: unknown): void {

@@ -61,7 +61,7 @@ function tokensOf(text: string): readonly Token[] {
     }
     const isQuoted = found.startsWith('"')
     const sign = !isQuoted && /^[,:;|=\n]$/.test(found) ? (found === '\n' ? ';' : found) : null
-    tokens.push({ sign, text: isQuoted ? unquoted(found) : found, isQuoted, start: at, end: at + found.length })
+    tokens.push({ sign, text: (isQuoted ? unquoted(found) : found).normalize('NFC'), isQuoted, start: at, end: at + found.length })
     at += found.length
   }
   return tokens

@@ -4,6 +4,7 @@ import type { Change, KeyOwner, Row, StoreAnswer } from '../../led/state-machine
 import type { Keys } from '../../led/stores/keys.ts'
 import { fits, MAX_VALUE_BYTES } from '../../limits.ts'
 import { asksForAllRows } from './keys.ts'
+import { readRecord } from './record.ts'
 import { valueText } from './words.ts'
 
 export class FragmentReader implements KeyOwner {
@@ -22,7 +23,11 @@ export class FragmentReader implements KeyOwner {
   /** A line for each row: its key, then its columns. */
   #allRows(start: string): StoreAnswer {
     const rows = this.#keys.rowsOf((key) => key.startsWith(start) && key !== start)
-    const value = rows.map(([key, columns]) => `${valueText(key.slice(start.length))} ${columns}`).join('\n')
+    const lines = rows.flatMap(([key, text]) => {
+      const { columns } = readRecord(text)
+      return columns === null ? [] : [`${valueText(key.slice(start.length))} ${columns}`]
+    })
+    const value = lines.join('\n')
     if (fits(value, MAX_VALUE_BYTES)) return { status: 'ok', value }
     return { status: 'too-many-rows', value: null, why: 'the rows of one fragment are more than an answer holds, 64 kB' }
   }

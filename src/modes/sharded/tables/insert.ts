@@ -1,8 +1,10 @@
 /** `insert users 101 Rubi Boim "Tel Aviv" Israel Normal null`: one write where rows are apart, one for each fragment where columns are. */
+import { storedKey } from './copies.ts'
 import { rowKey } from './keys.ts'
-import { columnNames, homesOf, keyOf, type Row, storedText, whyNowhere, whyUnfit } from './rows.ts'
+import { readRecord } from './record.ts'
+import { columnNames, homesOf, keyOf, type Row, readStored, storedText, whyNowhere, whyUnfit } from './rows.ts'
 import type { Table } from './schema.ts'
-import { readWords } from './words.ts'
+import { readValues } from './words.ts'
 import { type Ask, refused, type Scene, type Work } from './work.ts'
 import { writtenTo } from './written.ts'
 
@@ -18,11 +20,16 @@ export function* insert(scene: Scene, text: string): Work {
   if (homes.length === 0) return refused('no-range', whyNowhere(table, row))
   const asked = bug === 'null-nowhere' ? homes.filter(({ range }) => range !== 'null') : homes
   const texts = asked.map((fragment) => storedText(fragment, row))
+  const stored = yield* storedKey(scene, asked, key)
+  if (typeof stored !== 'string') return stored
   const answers = yield asked.map((fragment, i): Ask => {
-    return { fragment, f: 'cas', key: rowKey(table, fragment, key), value: [null, texts[i] ?? ''] }
+    return { fragment, f: 'cas', key: rowKey(table, fragment, stored), value: [null, texts[i] ?? ''] }
   })
   // The half of a torn row that was written then is there already. Whoever inserts the row again adds the other half.
-  const isThere = answers.map(({ code, was }, i) => code === 'conflict' && was === texts[i])
+  const isThere = answers.map(({ code, was = null }, i) => {
+    const { columns } = readRecord(was)
+    return code === 'conflict' && columns !== null && storedText(asked[i] ?? { columns: [] }, readStored(columns)) === texts[i]
+  })
   if (answers.length > 0 && answers.every(({ code }) => code === 'conflict')) {
     return refused('exists', `${table.name} has a row ${key} already; it stays as it is`)
   }
@@ -36,7 +43,7 @@ export function* insert(scene: Scene, text: string): Work {
 /** Values in the order of the columns, or each with its name. */
 export function readRow(table: Table, text: string): Row | string {
   const names = columnNames(table)
-  const words = readWords(text)
+  const words = readValues(text)
   const values = words.filter(({ name }) => name === null)
   const unknown = words.find(({ name }) => name !== null && !names.includes(name))
   if (unknown !== undefined) return `${table.name} has no column ${unknown.name}; it has ${names.join(' ')}`

@@ -1,9 +1,9 @@
 /** What the check `tables` asks of a history. */
 import type { OwnStore, StoreVerdict, ToldOperation } from '../../own-stores.ts'
-import { byKey } from './keys.ts'
+import { byKey, keyIn } from './keys.ts'
 import { tableTold } from './known.ts'
 import { TABLE_NAMES } from './lecture.ts'
-import { columnNames, keyRow, type Row, readAll } from './rows.ts'
+import { columnNames, keyRow, type Row, readAll, rowText } from './rows.ts'
 import { OPERATIONS, type Table, takes } from './schema.ts'
 import { joined, type Keyed, matches, readQuestion } from './select.ts'
 import { valueText } from './words.ts'
@@ -15,7 +15,7 @@ import { rowsWritten, type WrittenRow } from './written-rows.ts'
  */
 export const tables: OwnStore = {
   name: 'tables',
-  help: 'the fragments of each table, put together, are what was written: no row is lost, doubled or half there',
+  help: 'the fragments of each table, put together, are what was written: no row is lost, doubled, half there or mixed',
   operations: OPERATIONS,
   look: 'table',
   absent: 'no-table',
@@ -32,10 +32,13 @@ function judge(operations: readonly ToldOperation[]): StoreVerdict {
     return { verdict: 'unknown', why: `${name}: nobody could look at all of its fragments`, shown: [] }
   }
   const written = rowsWritten(table, operations)
-  const fragments = table.fragments.map((_, i) => readAll(String(facts[`rows${i}`] ?? '')))
+  const fragments = table.fragments.map((_, i) => rowsTold(facts[`rows${i}`]))
   const rows = joined(table, fragments)
   const broken =
-    misplaced(table, fragments, written) ?? notAsWritten(table, rows, written, last) ?? wrongSelect(table, operations, written) ?? null
+    misplaced(table, fragments, written, last) ??
+    notAsWritten(table, rows, written, last) ??
+    wrongSelect(table, operations, written) ??
+    null
   if (broken !== null) return broken
   const late = operations.some(({ f, begin, end, outcome }) => {
     return (f === 'insert' || f === 'update') && outcome !== 'fail' && (begin > last.begin || (outcome === 'ok' && end > last.begin))
@@ -48,6 +51,11 @@ function judge(operations: readonly ToldOperation[]): StoreVerdict {
   }
 }
 
+/** By composed key, as writes name them: earlier versions stored a key as it was typed. */
+function rowsTold(fact: string | number | undefined): ReadonlyMap<string, Row> {
+  return new Map([...readAll(String(fact ?? ''))].map(([key, row]) => [keyIn('NFC', key), row]))
+}
+
 function invalid(why: string, shown: readonly ToldOperation[]): StoreVerdict {
   return { verdict: 'invalid', why, shown }
 }
@@ -57,10 +65,12 @@ function misplaced(
   table: Table,
   fragments: readonly ReadonlyMap<string, Row>[],
   written: ReadonlyMap<string, WrittenRow>,
+  look: ToldOperation,
 ): StoreVerdict | null {
   const { name, rangeColumn } = table
   const keys = [...new Set(fragments.flatMap((rows) => [...rows.keys()]))].toSorted(byKey)
   for (const key of keys) {
+    if (written.get(key)?.changesDuring(look) === true) continue
     const has = table.fragments.filter((_, i) => fragments[i]?.has(key))
     const lacks = table.fragments.filter((_, i) => fragments[i]?.has(key) !== true)
     const names = (some: Table['fragments']): string => some.map((fragment) => fragment.name).join(' and ')
@@ -87,23 +97,22 @@ function notAsWritten(
 ): StoreVerdict | null {
   const there = new Map(rows)
   for (const [key, row] of written) {
+    if (row.changesDuring(look)) continue
     const found = there.get(key)
-    if (found === undefined) {
-      if (row.mustBeThere(look)) return invalid(`${table.name}: row ${key} was inserted, and is in no fragment`, [...row.operations, look])
-      continue
-    }
-    const wrong = columnNames(table).find((column) => isStrange(row, column, found, look))
-    if (wrong !== undefined)
-      return invalid(`${table.name}: row ${key} has ${wrong} ${shown(found, wrong)}, which is not what was written last`, [
-        ...row.operations,
-        look,
-      ])
+    const broken = (why: string): StoreVerdict => invalid(`${table.name}: row ${key} ${why}`, [...row.operations, look])
+    if (found === undefined && row.mustBeThere(look)) return broken('was inserted, and is in no fragment')
+    if (found === undefined || row.explains(found, look)) continue
+    const columns = columnNames(table)
+    const wrong = columns.find((column) => isStrange(row, column, found, look))
+    if (wrong !== undefined) return broken(`has ${wrong} ${shown(found, wrong)}, which is not what was written last`)
+    return broken(`is ${rowText(found, columns)}, a mix of different writes that no order of them leaves`)
   }
   return null
 }
 
 function isStrange(written: WrittenRow, column: string, row: Row, read: ToldOperation): boolean {
-  return written.wasInserted(read) && row.has(column) && !written.possible(column, read).includes(row.get(column) ?? null)
+  const possible = written.possible(column, read)
+  return possible.length > 0 && !possible.includes(row.get(column) ?? null)
 }
 
 function shown(row: Row, column: string): string {
@@ -115,7 +124,7 @@ function wrongSelect(table: Table, operations: readonly ToldOperation[], written
   for (const select of operations) {
     const question = select.f === 'select' && select.outcome === 'ok' ? readQuestion(table, select.value) : ''
     if (typeof question === 'string') continue
-    const answered = readAll(String(select.facts?.rows ?? ''))
+    const answered = rowsTold(select.facts?.rows)
     for (const [key, row] of written) {
       // While it changes, a select may see it in part as it was.
       if (row.isUncertain(select) || !row.mustBeThere(select)) continue
@@ -127,6 +136,8 @@ function wrongSelect(table: Table, operations: readonly ToldOperation[], written
         if (matches(now, question.where)) return invalid(`${table.name}: ${name} did not show row ${key}`, [...row.operations, select])
         continue
       }
+      if (!matches(now, question.where))
+        return invalid(`${table.name}: ${name} showed row ${key}, which does not match`, [...row.operations, select])
       const wrong = question.show.find((column) => found.get(column) !== now.get(column))
       if (wrong !== undefined)
         return invalid(`${table.name}: ${name} did not show ${wrong} of row ${key} as it was written last`, [...row.operations, select])

@@ -33,6 +33,11 @@ export function keyValues(text: string): readonly string[] {
   return text.split(',').map((value) => value.replace(/%(25|2c|2f)/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16))))
 }
 
+/** The same key with its accents composed or decomposed. Value by value, so that an accent never joins the last digit of an escape. */
+export function keyIn(form: 'NFC' | 'NFD', key: string): string {
+  return keyText(keyValues(key).map((value) => value.normalize(form)))
+}
+
 /** In which order rows are shown. */
 export function byKey(a: string, b: string): number {
   const [first, second] = [keyValues(a), keyValues(b)]

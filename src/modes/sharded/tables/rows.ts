@@ -1,7 +1,7 @@
 /** Rows as fragments store them, and put together again. */
 import { keyText, keyValues } from './keys.ts'
 import { type Fragment, type Table, takes, unfit } from './schema.ts'
-import { fieldsText, readWords, valueText } from './words.ts'
+import { fieldsText, readValues, readWords, valueText } from './words.ts'
 
 /** By column. One that is not there: the fragment that has it does not know the row, or was not asked. */
 export type Row = ReadonlyMap<string, string | null>
@@ -12,7 +12,7 @@ export function storedText({ columns }: Pick<Fragment, 'columns'>, row: Row): st
 }
 
 export function readStored(text: string): Row {
-  return new Map(readWords(text).flatMap(({ name, value }) => (name === null ? [] : [[name, value] as const])))
+  return new Map(readValues(text).flatMap(({ name, value }) => (name === null ? [] : [[name, value] as const])))
 }
 
 /** What a group answers for all rows of a fragment, by their keys. */
@@ -49,7 +49,7 @@ export function keyOf({ key }: Pick<Table, 'key'>, row: Row): string | null {
 /** The columns of the key, which no fragment stores among the others. */
 export function keyRow({ key }: Pick<Table, 'key'>, text: string): Row {
   const values = keyValues(text)
-  return new Map(key.map((name, i) => [name, values[i] ?? null]))
+  return new Map(key.map((name, i) => [name, values[i]?.normalize('NFC') ?? null]))
 }
 
 /** Why the row cannot be in the table; null if it can. */

@@ -113,14 +113,28 @@ function isNumber(value: string): boolean {
   return /^\d+$/.test(value)
 }
 
-export const KINDS: Readonly<Record<Column['kind'], { readonly words: string; readonly example: string; readonly form: RegExp }>> = {
-  text: { words: 'a text', example: 'Oslo', form: /^/ },
-  number: { words: 'a whole number like 101', example: '101', form: /^(0|[1-9]\d{0,14})$/ },
-  date: { words: 'a date like 1984-12-30', example: '1984-12-30', form: /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/ },
+interface Kind {
+  readonly words: string
+  readonly example: string
+  accepts(value: string): boolean
+}
+
+export const KINDS: Readonly<Record<Column['kind'], Kind>> = {
+  text: { words: 'a text', example: 'Oslo', accepts: () => true },
+  number: { words: 'a whole number like 101', example: '101', accepts: (value) => /^(0|[1-9]\d{0,14})$/.test(value) },
+  date: { words: 'a date like 1984-12-30', example: '1984-12-30', accepts: isDate },
+}
+
+/** A day of the Gregorian calendar. */
+function isDate(value: string): boolean {
+  const [, year = 0, month = 0, day = 0] = /^(\d{4})-(\d\d)-(\d\d)$/.exec(value)?.map(Number) ?? []
+  const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0)
+  const days = [31, isLeapYear ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1] ?? 0
+  return day >= 1 && day <= days
 }
 
 /** Why it cannot stand in this column; null if it can. */
 export function unfit({ name, kind }: Column, value: string | null): string | null {
-  if (value === null || KINDS[kind].form.test(value)) return null
+  if (value === null || KINDS[kind].accepts(value)) return null
   return `${name} is ${KINDS[kind].words}, not ${value.length > 40 ? `${value.slice(0, 39)}…` : value}`
 }

@@ -3,11 +3,13 @@
  * read for itself, so a row that changes meanwhile may show in part as it was and in part as it is.
  */
 import { alignedLines } from '../../../machine/aligned.ts'
-import { byKey, rowKey } from './keys.ts'
+import { askRow, spellingsOf } from './copies.ts'
+import { byKey } from './keys.ts'
+import { readRecord } from './record.ts'
 import { cellsOf, columnNames, homesOf, keyOf, keyRow, type Row, readAll, readStored, rowText, whyUnfit } from './rows.ts'
 import type { Fragment, Table } from './schema.ts'
-import { fieldsText, readWords, valueText } from './words.ts'
-import { type Answer, type Ask, askAll, askedOf, refused, type Scene, silentWords, type Work } from './work.ts'
+import { fieldsText, readValues, valueText } from './words.ts'
+import { type Answer, askAll, askedOf, refused, type Scene, silentWords, type Work } from './work.ts'
 
 /** Rows on the one line that says what is missing. */
 const MOST_TOLD = 5
@@ -27,15 +29,15 @@ export function* select(scene: Scene, text: string): Work {
   if (why !== null) return refused('malformed', why)
   const asked = whoMayKnow(table, question)
   const key = keyOf(table, where)
-  const answers = yield asked.map((fragment): Ask => {
-    return key !== null ? { fragment, f: 'get', key: rowKey(table, fragment, key), value: null } : askAll(scene, fragment)
-  })
-  const heard = answers.map((answer) => rowsIn(answer, key))
+  const keys = key === null ? [null] : spellingsOf(scene, key)
+  const reads = asked.flatMap((fragment) => keys.map((key) => ({ fragment, key })))
+  const answers = yield reads.map(({ fragment, key }) => (key === null ? askAll(scene, fragment) : askRow(scene, fragment, key)))
+  const heard = answers.map((answer, i) => rowsIn(answer, reads[i]?.key ?? null))
   const rows = joined(table, heard)
     .filter(([, row]) => matches(row, where))
     .toSorted(([a], [b]) => byKey(a, b))
   const count = askedOf(scene, asked)
-  const silent = asked.filter((_, i) => answers[i]?.outcome !== 'ok')
+  const silent = reads.filter((_, i) => answers[i]?.outcome !== 'ok').map(({ fragment }) => fragment)
   if (silent.length > 0 && bug !== 'gather-ignores-silent') return partial(silentWords(scene, silent, answers), rows, show, count)
   const cells = rows.map(([, row]) => cellsOf(row, show))
   const lines = cells.length === 0 ? ['no rows'] : alignedLines([show, ...cells])
@@ -66,7 +68,7 @@ export function readQuestion(table: Table, text: string): Question | string {
   const names = columnNames(table)
   const where = new Map<string, string | null>()
   let show = names
-  for (const { name, value } of readWords(text)) {
+  for (const { name, value } of readValues(text)) {
     if (name === null) return `select takes column=value, and show=column,column; not ${value}`
     if (name === 'show') show = (value ?? '').split(',')
     else if (where.has(name)) return `${name} is given twice`
@@ -88,7 +90,9 @@ export function whoMayKnow(table: Table, { where, show }: Question): readonly Fr
 
 export function rowsIn({ outcome, value = null }: Answer, key: string | null): ReadonlyMap<string, Row> {
   if (outcome !== 'ok' || value === null) return new Map()
-  return key === null ? readAll(value) : new Map([[key, readStored(value)]])
+  if (key === null) return readAll(value)
+  const { columns } = readRecord(value)
+  return new Map(columns === null ? [] : [[key, readStored(columns)]])
 }
 
 /** Columns apart: what has the same key is one row. Rows apart: each is whole, and one that stands in two fragments is two rows. */

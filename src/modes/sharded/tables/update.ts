@@ -1,23 +1,19 @@
-/**
- * `update users 101 account=Premium`: changes columns of one row. Where rows are apart and the column of the ranges changes, the row moves: it is
- * written to its new fragment, then deleted from the old one. No transaction holds the two together.
- */
-import { keyText, keyValues, rowKey } from './keys.ts'
+/** `update users 101 account=Premium`: changes columns of one row. Where rows are apart and the column of the ranges changes, the row moves. */
+import { type Copy, type Reading, readCopies, replace, storedKey } from './copies.ts'
+import { keyText, keyValues } from './keys.ts'
+import { moveRow, resolveLock } from './row-move.ts'
 import { columnNames, homesOf, keyRow, type Row, readStored, storedText, whyNowhere, whyUnfit } from './rows.ts'
 import { type Fragment, KINDS, type Table } from './schema.ts'
-import { readWords, valueText } from './words.ts'
-import { type Ask, askedOf, groupsOf, refused, type Scene, silentWords, type Work } from './work.ts'
+import { fieldsText, readValues, valueText } from './words.ts'
+import { type Answer, askedOf, refused, type Scene, type Work } from './work.ts'
 import { writtenTo } from './written.ts'
+
+/** An update reads the row again after it met a move. It gives up if other clients keep moving the row. */
+const MAX_READS = 8
 
 interface Wanted {
   readonly key: string
   readonly changes: Row
-}
-
-/** A fragment that has the row, and what it has of it. */
-interface Found {
-  readonly fragment: Fragment
-  readonly text: string
 }
 
 export function* update(scene: Scene, text: string): Work {
@@ -30,23 +26,40 @@ export function* update(scene: Scene, text: string): Work {
   if (table.rangeColumn !== null && changes.has(table.rangeColumn) && homesOf(table, changes).length === 0)
     return refused('no-range', whyNowhere(table, changes))
   const asked = whoMayHave(table, wanted)
-  const answers = yield asked.map((fragment): Ask => ({ fragment, f: 'get', key: rowKey(table, fragment, key), value: null }))
-  const silent = asked.filter((_, i) => answers[i]?.outcome !== 'ok')
-  const found = asked.flatMap((fragment, i): readonly Found[] => {
-    const { value = null } = answers[i] ?? {}
-    return value === null ? [] : [{ fragment, text: value }]
-  })
-  const count = askedOf(scene, asked)
-  if (silent.length > 0 && (found.length === 0 || table.rangeColumn === null))
-    return refused('no-answer', `${silentWords(scene, silent, answers)}, so nothing was changed (${count})`)
-  const missing = table.rangeColumn === null ? asked.length - found.length : found.length === 0 ? 1 : 0
-  if (missing > 0) return refused('no-row', `${table.name} has no row ${key}, or only a part of it (${count})`)
-  return table.rangeColumn === null ? yield* changeColumns(scene, wanted, found) : yield* changeRow(scene, wanted, found, asked)
+  const stored = yield* storedKey(scene, asked, key)
+  if (typeof stored !== 'string') return stored
+  let before: readonly Copy[] = []
+  for (let reads = 0; reads < MAX_READS; reads++) {
+    const reading = yield* readCopies(scene, asked, stored)
+    const { copies, silence } = reading
+    const locked = copies.find(({ lock }) => lock !== undefined)
+    if (locked !== undefined) {
+      const target = copies.find(({ fragment }) => fragment.part === locked.lock?.to)
+      const failure = target === undefined ? silence : yield* resolveLock(locked, target)
+      if (failure !== null) return failure
+    } else if (table.rangeColumn === null) return yield* changeColumns(scene, wanted, reading, asked)
+    else if (isSettled(reading, before)) return yield* changeRow(scene, wanted, reading, asked)
+    before = copies
+  }
+  return refused('conflict', `other clients keep moving row ${key}; nothing was changed (${askedOf(scene, asked)})`)
+}
+
+/**
+ * Fragments are not read at one instant, so during a move they may show the row twice, or only tombstones. Such a reading counts only if it equals the one
+ * before it.
+ */
+function isSettled({ copies, silence }: Reading, before: readonly Copy[]): boolean {
+  if (silence !== null || copies.filter(hasRow).length === 1) return true
+  return copies.every(({ text }, i) => text === (before[i]?.text ?? null))
+}
+
+function hasRow({ columns }: Copy): boolean {
+  return columns !== null
 }
 
 /** The key, then at least one column with its new value. */
 export function readWanted(table: Table, text: string): Wanted | string {
-  const words = readWords(text)
+  const words = readValues(text)
   const [values, rest] = [words.slice(0, table.key.length), words.slice(table.key.length)]
   const key = values.flatMap(({ name, value }) => (name !== null || value === null || value === '' ? [] : [value]))
   if (key.length < table.key.length) return `which row? update ${table.name} ${exampleKey(table)} column=value`
@@ -73,54 +86,59 @@ function whoMayHave(table: Table, { key, changes }: Wanted): readonly Fragment[]
   return rangeColumn === null ? fragments.filter(({ columns }) => columns.some((name) => changes.has(name))) : fragments
 }
 
-function* changeColumns(scene: Scene, { key, changes }: Wanted, found: readonly Found[]): Work {
-  const answers = yield found.map((one) => replaced(scene, key, one, changes))
+function noRow(scene: Scene, key: string, asked: readonly Fragment[]): Answer {
+  return refused('no-row', `${scene.table.name} has no row ${key}, or only a part of it (${askedOf(scene, asked)})`)
+}
+
+function changed({ columns }: Copy, changes: Row): Row {
+  return new Map([...readStored(columns ?? ''), ...changes])
+}
+
+function* changeColumns(scene: Scene, { key, changes }: Wanted, { copies, silence }: Reading, asked: readonly Fragment[]): Work {
+  if (silence !== null) return silence
+  if (!copies.every(hasRow)) return noRow(scene, key, asked)
+  return writtenTo(scene, asked, yield copies.map((copy) => replace(copy, { columns: storedText(copy.fragment, changed(copy, changes)) })))
+}
+
+function* changeRow(scene: Scene, wanted: Wanted, { copies, silence }: Reading, asked: readonly Fragment[]): Work {
+  const { table } = scene
+  const { key, changes } = wanted
+  const found = copies.filter(hasRow)
+  const [first] = found
+  if (silence !== null && found.length !== 1) return silence
+  if (first === undefined) return noRow(scene, key, asked)
+  const why = whyAmbiguous(table, wanted, found)
+  if (why !== null) return refused('two-rows', why)
+  const row = new Map([...keyRow(table, key), ...changed(first, changes)])
+  const [home] = homesOf(table, row)
+  if (home === undefined) return refused('no-range', whyNowhere(table, row))
+  const to = copies.find(({ fragment }) => fragment === home)
+  if (to === undefined) return refused('timeout', silence?.why ?? 'no answer in time')
+  const columns = storedText(home, row)
+  const from = found.filter((copy) => copy !== to)
+  if (from.length > 0) return yield* moveRow(scene, { from, to, columns, asked })
+  const [answer = { outcome: 'info' }] = yield [replace(to, { columns })]
   return writtenTo(
     scene,
-    found.map(({ fragment }) => fragment),
-    answers,
+    asked,
+    asked.map(() => answer),
   )
 }
 
-/** Only if nobody else has changed it since it was read. */
-function replaced({ table }: Scene, key: string, { fragment, text }: Found, changes: Row): Ask {
-  const next = storedText(fragment, new Map([...readStored(text), ...changes]))
-  return { fragment, f: 'cas', key: rowKey(table, fragment, key), value: [text, next] }
-}
-
-function* changeRow(scene: Scene, { key, changes }: Wanted, found: readonly Found[], asked: readonly Fragment[]): Work {
-  const { table, bug } = scene
-  const [first] = found
-  const row = new Map([...keyRow(table, key), ...readStored(first?.text ?? ''), ...changes])
-  const [home] = homesOf(table, row)
-  if (home === undefined) return refused('no-range', whyNowhere(table, row))
-  if (found.length > 1 && !changes.has(table.rangeColumn ?? '')) {
-    const places = found.map(({ fragment }) => fragment.name).join(' and in ')
-    return refused(
-      'two-rows',
-      `row ${key} is in ${places}; say where it belongs: update ${table.name} ${keyValues(key).map(valueText).join(' ')} ${table.rangeColumn}=${valueText(row.get(table.rangeColumn ?? '') ?? null)}`,
-    )
-  }
-  const there = found.find(({ fragment }) => fragment === home)
-  const others = found.filter(({ fragment }) => fragment !== home)
-  const write: Ask =
-    there === undefined
-      ? { fragment: home, f: 'cas', key: rowKey(table, home, key), value: [null, storedText(home, row)] }
-      : replaced(scene, key, there, changes)
-  const [put = { outcome: 'info' }] = yield [write]
-  if (put.outcome !== 'ok' || others.length === 0 || bug === 'move-inserts-only')
-    return writtenTo(
-      scene,
-      asked,
-      asked.map(() => put),
-    )
-  const gone = yield others.map(({ fragment, text }): Ask => {
-    return { fragment, f: 'cas', key: rowKey(table, fragment, key), value: [text, null] }
-  })
-  const left = others.filter((_, i) => gone[i]?.outcome !== 'ok').map(({ fragment }) => fragment)
-  const count = askedOf(scene, asked)
-  if (left.length === 0)
-    return { outcome: 'ok', value: `ok, moved to ${groupsOf(scene, [home]).join()}, ${count}`, facts: { asked: count } }
-  const why = `${groupsOf(scene, [home]).join()} has the row now, and ${groupsOf(scene, left).join(' and ')} may have the old one still (${count})`
-  return { outcome: 'info', code: 'two-rows', why }
+/**
+ * Two inserts of one key leave two copies, and so did an interrupted move of an earlier version. Either may hold acknowledged values, so they are merged
+ * only by an update that names every column in which they differ. Null if this one does.
+ */
+function whyAmbiguous(table: Table, { key, changes }: Wanted, found: readonly Copy[]): string | null {
+  const rows = found.map((copy) => changed(copy, changes))
+  const valuesOf = (column: string): readonly (string | null)[] => [...new Set(rows.map((row) => row.get(column) ?? null))]
+  const open = columnNames(table).filter((column) => valuesOf(column).length > 1)
+  if (open.length === 0) return null
+  const places = found.map(({ fragment }) => fragment.name).join(' and in ')
+  const choices = open
+    .filter((column) => column !== table.rangeColumn)
+    .map((column) => `${column} is ${valuesOf(column).map(valueText).join(' or ')}`)
+  const question = choices.length === 0 ? 'say where it belongs' : `${choices.join(', ')}; say which values stay`
+  const fields = fieldsText([...changes, ...open.map((column) => [column, valuesOf(column)[0] ?? null] as const)])
+  return `row ${key} is in ${places}; ${question}: update ${table.name} ${keyValues(key).map(valueText).join(' ')} ${fields}`
 }

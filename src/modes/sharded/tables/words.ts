@@ -25,6 +25,11 @@ export function readWords(text: string): readonly Word[] {
   return words
 }
 
+/** The words with their values in the composed form (NFC), in which tables store and compare text: the two spellings of ë are one value. */
+export function readValues(text: string): readonly Word[] {
+  return readWords(text).map(({ name, value }) => ({ name, value: value?.normalize('NFC') ?? null }))
+}
+
 function skipBlanks(text: string, from: number): number {
   let at = from
   while (at < text.length && /\s/.test(text.charAt(at))) at++

@@ -14,7 +14,9 @@ export interface Ask extends Pick<Operation, 'f' | 'key' | 'value'> {
 export type Answer = Omit<OperationResult, 'id' | 'attempts'>
 
 /** Answers come in the order of the questions. */
-export type Work = Generator<readonly Ask[], Answer, readonly Answer[]>
+export type Steps<Result> = Generator<readonly Ask[], Result, readonly Answer[]>
+
+export type Work = Steps<Answer>
 
 /** What an operation is about, and who has the fragments. */
 export interface Scene {

@@ -30,11 +30,6 @@ export class WrittenRow {
     return this.#writes.some(({ operation }) => isInsert(operation) && operation.outcome === 'ok' && operation.end < begin)
   }
 
-  /** In this history: a table may have had rows before it. */
-  wasInserted({ end }: Moment): boolean {
-    return this.#writes.some(({ operation }) => isInsert(operation) && operation.begin < end)
-  }
-
   /** A write was under way while somebody read, or nobody knows what became of it. */
   isUncertain({ begin, end }: Moment): boolean {
     return this.#writes.some(({ operation }) => operation.begin < end && operation.end > begin)
@@ -43,9 +38,46 @@ export class WrittenRow {
   /** What a read may show in this column: whatever was written and not surely replaced before. */
   possible(column: string, { begin, end }: Moment): readonly (string | null)[] {
     const writes = this.#writes.filter(({ operation, sets }) => sets.has(column) && operation.begin < end)
-    const isReplaced = (write: Write): boolean =>
-      writes.some(({ operation }) => operation.outcome === 'ok' && operation.begin > write.operation.end && operation.end < begin)
-    return writes.filter((write) => !isReplaced(write)).map(({ sets }) => sets.get(column) ?? null)
+    const lastBegin = latestBegin(writes.filter(({ operation }) => operation.outcome === 'ok' && operation.end < begin))
+    return writes.filter(({ operation }) => operation.end >= lastBegin).map(({ sets }) => sets.get(column) ?? null)
+  }
+
+  /** A write that was acknowledged ran during the read, or an unknown one began during it: the fragments may show different moments. */
+  changesDuring({ begin, end }: Moment): boolean {
+    return this.#writes.some(
+      ({ operation }) => operation.begin < end && (operation.outcome === 'ok' ? operation.end : operation.begin) > begin,
+    )
+  }
+
+  /**
+   * Whether `row` is one insert followed by whole updates: every acknowledged one and any of the unknown ones, in an order that real time allows.
+   * The order is built backwards. An update can come last if the row has all of its values, and then its columns ask nothing of earlier writes. Taking
+   * the candidate that ended last rules out the fewest others, so no backtracking is needed. Each round settles a column.
+   */
+  explains(row: Row, read: Moment): boolean {
+    const writes = this.#writes.filter(({ operation }) => operation.begin < read.end)
+    const updates = writes.filter(({ operation }) => !isInsert(operation))
+    const open = new Set(row.keys())
+    const agrees = ({ sets }: Write): boolean => [...sets].every(([column, value]) => !open.has(column) || row.get(column) === value)
+    for (let earliestEnd = Number.POSITIVE_INFINITY; ; ) {
+      // An acknowledged update that the row contradicts must come before the next one that is taken.
+      const contradicted = updates.filter((write) => write.operation.outcome === 'ok' && !agrees(write))
+      const after = latestBegin(contradicted)
+      const candidates = updates.filter((write) => {
+        const { operation, sets } = write
+        return (
+          operation.begin < earliestEnd && operation.end > after && agrees(write) && [...sets.keys()].some((column) => open.has(column))
+        )
+      })
+      if (candidates.length === 0) {
+        const inserts = writes.filter(({ operation }) => isInsert(operation))
+        const isInserted = inserts.length === 0 || inserts.some(agrees)
+        return contradicted.length === 0 && isInserted && inserts.every((write) => write.operation.outcome !== 'ok' || agrees(write))
+      }
+      const last = candidates.reduce((best, write) => (write.operation.end > best.operation.end ? write : best))
+      for (const column of last.sets.keys()) open.delete(column)
+      earliestEnd = Math.min(earliestEnd, last.operation.end)
+    }
   }
 
   /** Null where two writes at the same time leave open which was last. */
@@ -53,6 +85,10 @@ export class WrittenRow {
     const values = columns.map((column) => [column, new Set(this.possible(column, read))] as const)
     return values.every(([, some]) => some.size === 1) ? new Map(values.map(([column, [value = null]]) => [column, value])) : null
   }
+}
+
+function latestBegin(writes: readonly Write[]): number {
+  return writes.reduce((latest, { operation }) => Math.max(latest, operation.begin), Number.NEGATIVE_INFINITY)
 }
 
 function isInsert({ f }: ToldOperation): boolean {

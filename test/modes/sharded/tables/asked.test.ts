@@ -39,10 +39,10 @@ test('a new row is one write where rows are apart, and two where columns are', (
   expect([columns.say('insert', row), columns.asked]).toEqual(['ok, asked 2 of 2', ['g1 cas', 'g2 cas']])
 })
 
-test('a row whose account changes moves where rows are apart by it: written there, deleted here', () => {
+test('a row whose account changes moves where rows are apart by it: locked here, written there, deleted here', () => {
   const [rows, columns] = [usersCutBy('account'), usersCutBy('columns')]
   expect(rows.say('update', '101 account=Premium')).toBe('ok, moved to g2, asked 2 of 2')
-  expect(rows.asked.filter((one) => one.endsWith('cas'))).toEqual(['g2 cas', 'g1 cas'])
+  expect(rows.asked.filter((one) => one.endsWith('cas'))).toEqual(['g1 cas', 'g2 cas', 'g1 cas'])
   expect(rows.say('table').split('\n').slice(1, 3)).toEqual(['Normal   p16  g1  1 row: 104', 'Premium  p48  g2  3 rows: 101 102 103'])
   expect([columns.say('update', '101 account=Premium'), columns.asked]).toEqual(['ok, asked 1 of 2', ['g2 get', 'g2 cas']])
 })

@@ -54,3 +54,23 @@ test('without a map nothing is asked, and a silent group is no part on its way',
   for (const node of scene.nodesOf('g1')) scene.world.crash(node, false)
   expect(say(scene, 'c1', 'get', null, 'users@p16/101')).toBe('fail timeout: no answer in time')
 })
+
+test('the keys of rows can be read and not written, and keys that only look like them are ordinary', () => {
+  const scene = sceneWith('account')
+  const row = 'fname=Rubi lname=Boim city="Tel Aviv" country=Israel account=Premium birthdate=null'
+  expect(say(scene, 'c1', 'update', '101 account=Premium')).toMatch(/^ok, moved/)
+  expect([say(scene, 'c1', 'get', null, 'users@p48/101'), say(scene, 'c1', 'get', null, 'users@p16/101')]).toEqual([row, 'null'])
+  expect(say(scene, 'c1', 'get', null, 'users@p16/')).toMatch(/^104 fname=Michael [^\n]*$/)
+  for (const [f, value] of [
+    ['put', 'x'],
+    ['append', 'x'],
+    ['add', '1'],
+    ['del', null],
+  ] as const)
+    expect(say(scene, 'c1', f, value, 'users@p48/101')).toMatch(/^fail refused: users@p48\/101 belongs to the table users/)
+  expect(say(scene, 'c1', 'get', null, 'bob@p1/')).toMatch(/^fail refused: a key like bob@p1\/ is reserved/)
+  for (const key of ['bob@p1/x', 'users@p1/101', 'users']) {
+    expect(scene.ask('c1', 'put', key, 'a\n{"version":1}').outcome).toBe('ok')
+    expect(say(scene, 'c1', 'get', null, key)).toBe('a\n{"version":1}')
+  }
+})

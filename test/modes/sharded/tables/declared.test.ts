@@ -39,7 +39,10 @@ describe('what is wrong with a definition is said in a sentence', () => {
 const NAMES = fc.uniqueArray(fc.stringMatching(/^[a-z][a-z0-9_]{0,6}$/), { minLength: 2, maxLength: 8 }).filter((names) => {
   return !names.some((name) => ['show', 'as', 'via', 'timeout'].includes(name))
 })
-const VALUES = fc.uniqueArray(fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }), { minLength: 2, maxLength: 6 })
+const VALUES = fc.uniqueArray(
+  fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }).map((value) => value.normalize('NFC')),
+  { minLength: 2, maxLength: 6 },
+)
 
 test('a definition comes out as it went in, whatever its values are', () => {
   fc.assert(

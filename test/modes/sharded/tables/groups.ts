@@ -5,10 +5,11 @@ import { Keys } from '../../../../src/modes/led/stores/keys.ts'
 import type { OwnedParts } from '../../../../src/modes/sharded/owned-parts.ts'
 import { readTables } from '../../../../src/modes/sharded/tables/declared.ts'
 import { FragmentReader } from '../../../../src/modes/sharded/tables/fragment-reader.ts'
+import { partInKey } from '../../../../src/modes/sharded/tables/keys.ts'
 import { lectureTable } from '../../../../src/modes/sharded/tables/lecture.ts'
 import { workOf } from '../../../../src/modes/sharded/tables/operations.ts'
 import { type Fragment, type TableOperation, tableFrom } from '../../../../src/modes/sharded/tables/schema.ts'
-import type { Answer, Ask, Scene } from '../../../../src/modes/sharded/tables/work.ts'
+import type { Answer, Ask, Scene, Work } from '../../../../src/modes/sharded/tables/work.ts'
 
 /** Has every part. */
 const OWNER = { lacks: () => null, instead: () => null } as unknown as OwnedParts
@@ -29,10 +30,20 @@ export class Groups {
     this.#scene = { table: tableFrom(definition, 'slots'), bug, partOf: (fragment) => ({ id: fragment.part, group: groupOf(fragment) }) }
   }
 
+  /** For tests that carry the questions themselves, with `answer`. */
+  begin(f: TableOperation, text = ''): Work {
+    return workOf[f](this.#scene, text)
+  }
+
+  /** Writes a record directly, as an earlier version may have left it. */
+  store(key: string, text: string): void {
+    this.#keys[groupOf({ part: `p${partInKey(key)}` })].take([[key, text]])
+  }
+
   run(f: TableOperation, text = ''): Answer {
-    const work = workOf[f](this.#scene, text)
+    const work = this.begin(f, text)
     let step = work.next([])
-    while (step.done !== true) step = work.next(step.value.map((ask) => this.#answer(ask)))
+    while (step.done !== true) step = work.next(step.value.map((ask) => this.answer(ask)))
     return step.value
   }
 
@@ -42,7 +53,7 @@ export class Groups {
     return outcome === 'ok' ? String(value) : `${outcome === 'fail' ? 'fail' : 'unknown'} ${code}: ${why}`
   }
 
-  #answer({ fragment, f, key, value }: Ask): Answer {
+  answer({ fragment, f, key, value }: Ask): Answer {
     const group = groupOf(fragment)
     this.asked.push(`${group} ${f}`)
     if (this.silent.has(group)) return { outcome: f === 'get' ? 'fail' : 'info', code: 'timeout', why: 'no answer in time' }
@@ -55,7 +66,7 @@ export class Groups {
 }
 
 /** As in a new cluster of two groups. */
-function groupOf({ part }: Fragment): 'g1' | 'g2' {
+function groupOf({ part }: Pick<Fragment, 'part'>): 'g1' | 'g2' {
   return Number(part.slice(1)) < 32 ? 'g1' : 'g2'
 }
 
