@@ -39,8 +39,8 @@ export function toCsv(rows: readonly MarkRow[], shape: CsvShape = USUAL): string
   )
 }
 
-export function headOf({ separator, excel }: CsvShape, columns: readonly string[] = COLUMNS): string {
-  return `${excel ? '\ufeff' : ''}${lineOf(columns, separator)}`
+export function headOf({ separator, excel }: CsvShape, columns: readonly string[] = COLUMNS, sepLine = false): string {
+  return `${excel ? '\ufeff' : ''}${sepLine ? `sep=${separator}\r\n` : ''}${lineOf(columns, separator)}`
 }
 
 /** `columns`: those of the file; ones that are not ours stay empty. */

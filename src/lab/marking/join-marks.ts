@@ -21,6 +21,7 @@ export function joinMarks(files: readonly TableFile[], there: TableFile | null =
   const tables = there === null || there.text.trim() === '' ? parts : [tableOf(there), ...parts]
   const [first, ...others] = tables
   if (first === undefined) return { text: '', students: 0, ...gaps }
+  if (first === parts[0]) first.table.standardise()
   const counts = tables.map(({ table }) => table.handInCounts)
   const notes = [...gaps.notes]
   for (const { file, table } of others) {

@@ -1,17 +1,10 @@
 /** The table of marks as it stands in a file, which a second marking continues: nothing that is there is lost. */
-import { dsvFormat } from 'd3-dsv'
-import { UsageError } from '../usage-error.ts'
-import { COLUMNS, type CsvShape, cellsOf, headOf, lineOf, plainCell, SEPARATORS } from './csv.ts'
+import { COLUMNS, type CsvShape, cellsOf, headOf, lineOf, plainCell } from './csv.ts'
 import { type HandIn, handInsOf, mergeHandIns } from './hand-ins.ts'
+import { REQUIRED, readCsv, SHARD_COLUMN } from './read-csv.ts'
 import type { MarkRow } from './types.ts'
 
 type Cells = readonly string[]
-
-/** What every table of marks has had, in this order. */
-const FIRST = COLUMNS.slice(0, 7)
-
-/** The part of a class stands in the head, as a column without cells: a part may have no student, and so no row. */
-const SHARD_COLUMN = /^shard (\d+\/\d+)$/
 
 export class MarksTable {
   readonly shape: CsvShape
@@ -20,15 +13,15 @@ export class MarksTable {
   #before: readonly Cells[]
   readonly #added: { readonly student: string; readonly cells: Cells }[] = []
   #incomplete: boolean
+  #hasSepLine: boolean
 
   /** `text`: what stands in the file, empty for a new one. Throws UsageError for what is no table of marks. */
   constructor(file: string, text: string, shape: CsvShape) {
     const bare = text.replace(/^\ufeff/, '')
-    const separator = Object.values(SEPARATORS).find((one) => bare.startsWith(FIRST.join(one))) ?? null
-    if (bare.trim() !== '' && separator === null)
-      throw new UsageError(`${file} holds something else than a table of marks; name another file`)
-    this.shape = separator === null ? shape : { separator, excel: text !== bare }
-    const [head = [], ...rows] = separator === null ? [] : dsvFormat(separator).parseRows(bare)
+    const table = bare.trim() === '' ? null : readCsv(file, bare)
+    const { head = [], rows = [] } = table ?? {}
+    this.shape = table === null ? shape : { separator: table.separator, excel: text !== bare }
+    this.#hasSepLine = table?.hasSepLine === true
     const missing = COLUMNS.filter((name) => !head.includes(name))
     // A teacher's note behind the last name of the head keeps its place: new columns come after it.
     const width = rows.reduce((most, cells) => Math.max(most, cells.findLastIndex((cell) => cell !== '') + 1), head.length)
@@ -62,6 +55,17 @@ export class MarksTable {
     this.#incomplete ||= fresh.length > 0 || stays.includes(false)
     this.#before = this.#before.map((cells) => cells.filter((_, at) => stays[at]))
     this.#columns = [...this.#columns.filter((_, at) => stays[at]), ...fresh]
+  }
+
+  /** For a new file, before rows are added: no `sep=` line, and our columns first and in their order, which programs go by. */
+  standardise(): void {
+    this.#hasSepLine = false
+    if (REQUIRED.every((name, at) => this.#columns[at] === name)) return
+    const ours = COLUMNS.map((name) => this.#columns.indexOf(name))
+    const order = [...ours, ...[...this.#columns.keys()].filter((at) => !ours.includes(at))]
+    const arranged = (cells: Cells): Cells => order.map((at) => cells[at] ?? '')
+    this.#before = this.#before.map(arranged)
+    this.#columns = arranged(this.#columns)
   }
 
   /** By student. */
@@ -135,7 +139,7 @@ export class MarksTable {
     const keyOf = (cells: Cells): string => JSON.stringify([this.#cell(cells, 'student'), this.#cell(cells, 'block')])
     const newer = new Set(added.map(keyOf))
     const before = this.#before.filter((cells) => !(this.#isOpen(cells) && newer.has(keyOf(cells))))
-    return headOf(this.shape, this.#columns) + this.#lines([...before, ...added])
+    return headOf(this.shape, this.#columns, this.#hasSepLine) + this.#lines([...before, ...added])
   }
 
   #handIns(rows: readonly Cells[] = this.#before): ReadonlyMap<string, readonly HandIn<Cells>[]> {
@@ -148,7 +152,7 @@ export class MarksTable {
       work: this.#cell(cells, 'work'),
       block: this.#cell(cells, 'block'),
       handin: this.#cell(cells, 'handin'),
-      content: JSON.stringify(FIRST.map((name) => this.#cell(cells, name))),
+      content: JSON.stringify(REQUIRED.map((name) => this.#cell(cells, name))),
     })
     return new Map([...students].map(([student, own]) => [student, handInsOf(own, factsOf)]))
   }
