@@ -62,6 +62,7 @@ const common = {
 const programs = {
   load: 'src/client/load-worker.ts',
   check: 'src/check/worker.ts',
+  'check-file': 'src/check/child.ts',
   report: 'src/report/page/worker.ts',
   sim: 'src/sim/worker.ts',
   tasks: 'src/host/tasks/thread.ts',

@@ -2,6 +2,7 @@ import type { Readable } from 'node:stream'
 import { BadHistory } from '../history/bad-history.ts'
 import { readAnyHistory } from '../history/file/any-history.ts'
 import { bytesOf } from '../history/read.ts'
+import { comparable } from './comparable.ts'
 import { models } from './models.ts'
 import { refuseUnknownOperations } from './operations-known.ts'
 import type { CheckLimits, Verdict } from './types.ts'
@@ -25,18 +26,22 @@ export function checkHistoryStream(input: Readable, model: string, limits: Check
   return checkHistoryBytes(input, 'standard input', model, limits)
 }
 
-async function checkHistoryBytes(
+/** `file`: how messages call the history. */
+export async function checkHistoryBytes(
   bytes: AsyncIterable<Buffer | string>,
   file: string,
   model: string,
-  limits: CheckLimits,
+  limits: CheckLimits = DEFAULT_LIMITS,
 ): Promise<Verdict> {
   const checker = models.get(model)
   if (checker === undefined) throw new UnknownModel(`no model ${model}; there are ${[...models.keys()].join(', ')}`)
-  const { events, faults, lines, notes } = await readAnyHistory(bytes, file)
+  const { events: drafts, faults, lines, notes: ofReading } = await readAnyHistory(bytes, file)
   try {
+    const { events, notes: ofValues, asWritten } = comparable(drafts, checker.values ?? 'fixed')
     refuseUnknownOperations(events, model)
-    const verdict = checker.check(events, limits, faults)
+    const found = checker.check(events, limits, faults)
+    const verdict = { ...found, witness: found.witness.map(asWritten) }
+    const notes = [...ofReading, ...ofValues]
     return notes.length === 0 ? verdict : { ...verdict, notes: [...notes, ...(verdict.notes ?? [])] }
   } catch (error) {
     if (error instanceof BadHistory) throw new BadHistory(lines[error.line - 1] ?? error.line, error.why, file)

@@ -69,7 +69,9 @@ export function uniqueWrites(operations: readonly KvOperation[], initial: Value)
 }
 
 /** An unknown write took effect only if somebody saw its value, or a cas that took effect started from it. */
-export function tookEffect({ writers, observations }: UniqueWrites): Set<KvOperation> {
+export function tookEffect({ writers, observations }: UniqueWrites): Iterable<KvOperation> {
+  const all = [...writers.values()]
+  if (!all.some(({ open }) => open)) return all
   const counted = new Set<KvOperation>()
   const needed: Value[] = []
   const count = (operation: KvOperation | undefined) => {
@@ -78,7 +80,7 @@ export function tookEffect({ writers, observations }: UniqueWrites): Set<KvOpera
     if (operation.step.kind === 'swap') needed.push(operation.step.from)
   }
   for (const { step } of observations) if (step.kind === 'see') needed.push(step.value)
-  for (const operation of writers.values()) if (!operation.open) count(operation)
+  for (const operation of all) if (!operation.open) count(operation)
   for (let value = needed.pop(); value !== undefined; value = needed.pop()) count(writers.get(value))
   return counted
 }

@@ -1,6 +1,7 @@
 import Big from 'big.js'
 import { BadHistory } from '../history/bad-history.ts'
 import { isClosingRead } from '../history/closing-reads.ts'
+import { canonicalText } from '../history/file/values.ts'
 import { type Operation, pairOperations } from '../history/operations.ts'
 import type { HistoryEvent } from '../history/types.ts'
 import { parseDecimal } from '../machine/decimal.ts'
@@ -27,15 +28,9 @@ function countsOf(operations: readonly Operation[]): Pick<Verdict, 'operations' 
   return { operations: operations.length, open: operations.filter(({ outcome }) => outcome === 'info').length }
 }
 
-/** Elements as text, so that equal ones meet whatever their type. */
+/** Elements as text. Strings that would then equal another value are told apart before, in `comparable.ts`. */
 export function elementOf(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value, fieldsInOrder)
-}
-
-/** Two objects are equal in whichever order their fields stand. */
-function fieldsInOrder(_: string, value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+  return typeof value === 'string' ? value : canonicalText(value)
 }
 
 /** What a read of a collection answered. */

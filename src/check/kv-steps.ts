@@ -39,6 +39,10 @@ export interface KvSemantics {
   readonly refusedCas: 'was' | 'mismatch' | 'none'
 }
 
+/** A mutex is a register that `acquire` and `release` swap between these values. */
+export const FREE = 'free'
+const HELD = 'held'
+
 /** The lab's own store. */
 export const LAB_KV: KvSemantics = { initial: null, answers: true, refusedCas: 'was' }
 
@@ -83,6 +87,10 @@ function stepOf(operation: Operation, semantics: KvSemantics): Step | null {
       const [from, to] = pairOf(invoke.value, operation, semantics)
       return { kind: 'swap', from, to }
     }
+    case 'acquire':
+      return { kind: 'swap', from: FREE, to: HELD }
+    case 'release':
+      return { kind: 'swap', from: HELD, to: FREE }
     case 'add':
     case 'mul':
     case 'append': {
@@ -110,7 +118,7 @@ function refusal(operation: Operation, semantics: KvSemantics): Step | null {
     case 'was': {
       const { was: told } = operation.completion ?? {}
       if (told === undefined) return null
-      const was = told ?? semantics.initial
+      const was = toValue(told, operation, answerLine(operation)) ?? semantics.initial
       return was === from ? { kind: 'absurd' } : { kind: 'see', value: was }
     }
   }
@@ -125,5 +133,5 @@ function toValue(value: unknown, operation: Operation, line = operation.begin + 
   if (value === null || value === undefined) return null
   if (typeof value === 'string') return value
   if (typeof value === 'number' || typeof value === 'boolean') return String(value)
-  throw new BadHistory(line, `a value of ${operation.f} must be text, a number or null`)
+  throw new BadHistory(line, `a value of ${operation.f} must be text, a number or null on a key with add, mul or append`)
 }

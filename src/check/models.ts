@@ -1,10 +1,9 @@
-import type { HistoryEvent } from '../history/types.ts'
 import { ownStores } from '../modes/own-stores.ts'
 import { availability, available } from './availability.ts'
 import { bank } from './bank.ts'
 import { counter } from './counter.ts'
 import { eachKey } from './each-key.ts'
-import type { KvSemantics } from './kv-steps.ts'
+import { FREE, type KvSemantics } from './kv-steps.ts'
 import { checkLinearizable } from './linearizable.ts'
 import { locks } from './locks.ts'
 import { nothingLost } from './nothing-lost.ts'
@@ -16,11 +15,8 @@ import { set } from './set.ts'
 import { setFull } from './set-full.ts'
 import { staleness } from './staleness.ts'
 import { checkStore } from './stores-of-others.ts'
-import type { Checker, CheckLimits, Verdict } from './types.ts'
+import type { Checker } from './types.ts'
 import { versions } from './versions.ts'
-
-const FREE = 'free'
-const HELD = 'held'
 
 /** What a history file may be checked against: `splitbrain check HISTORY.jsonl --model NAME`. */
 export const models: ReadonlyMap<string, Checker> = new Map(
@@ -28,6 +24,7 @@ export const models: ReadonlyMap<string, Checker> = new Map(
     ofKeys({
       name: 'kv',
       help: "linearizable, as the lab's own store: get put del cas add mul append; absent at first",
+      values: 'register',
       check: checkStore,
     }),
     model('kv-strings', 'linearizable get put append on text; "" at first, appends answer nothing', {
@@ -42,13 +39,10 @@ export const models: ReadonlyMap<string, Checker> = new Map(
       answers: false,
       refusedCas: 'mismatch',
     }),
-    {
-      name: 'mutex',
-      help: 'linearizable acquire release; free at first',
-      check: (history: readonly HistoryEvent[], limits: CheckLimits): Verdict =>
-        checkLinearizable(history.map(lockAsCas), limits, { initial: FREE, answers: false, refusedCas: 'none' }),
-    },
-    ...[nothingLost, versions, sessions, staleness, ...[set, setFull, counter].map((one) => eachKey(one))].map(ofKeys),
+    model('mutex', 'linearizable acquire release; free at first', { initial: FREE, answers: false, refusedCas: 'none' }),
+    ...[nothingLost, versions, sessions, staleness].map((one) => ofKeys({ ...one, values: 'siblings' })),
+    ...[set, setFull].map((one) => ofKeys(eachKey({ ...one, values: 'set' }))),
+    ofKeys(eachKey(counter)),
     queuesOfFile(),
     eachKey(bank),
     availability,
@@ -63,17 +57,11 @@ function queuesOfFile(): Checker {
   const ofOthers = eachKey(queue)
   return {
     ...queue,
+    values: 'queue',
     check: (history, ...more) => (history.some(({ f }) => askedStore(f) === 'queues') ? queue : ofOthers).check(history, ...more),
   }
 }
 
 function model(name: string, help: string, semantics: KvSemantics): Checker {
-  return { name, help, check: (history, limits) => checkLinearizable(history, limits, semantics) }
-}
-
-/** A lock is a register that is swapped from free to held and back. */
-function lockAsCas(event: HistoryEvent): HistoryEvent {
-  if (event.f === 'acquire') return { ...event, f: 'cas', value: [FREE, HELD] }
-  if (event.f === 'release') return { ...event, f: 'cas', value: [HELD, FREE] }
-  return event
+  return { name, help, values: 'register', check: (history, limits) => checkLinearizable(history, limits, semantics) }
 }

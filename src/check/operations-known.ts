@@ -27,7 +27,7 @@ export function refuseUnknownOperations(history: readonly HistoryEvent[], model:
   const { asks, stored } = MODELS[model] ?? { asks: KEY_VALUE }
   const known = new Set(stored !== undefined && !history.some(({ f }) => f === 'read') ? [...asks, ...stored] : asks)
   // Other systems have an insert too, which asks none of the lab's stores.
-  const hasOwn = history.some((event) => ownStoreOf(event.f)?.isAsked(event) === true)
+  const hasOwn = history.some((event) => !known.has(event.f) && ownStoreOf(event.f)?.isAsked(event) === true)
   const isOfKeys = (f: string): boolean => askedStore(f) === 'keys' || (ownStoreOf(f) !== null && !hasOwn)
   const at = history.findIndex(({ f, about }) => about === undefined && !known.has(f) && isOfKeys(f))
   if (at === -1) {
@@ -49,7 +49,7 @@ export function refuseUnknownOperations(history: readonly HistoryEvent[], model:
  */
 function refuseAppendedLists(history: readonly HistoryEvent[]): void {
   if (history.some(({ client }) => client !== undefined && !isProcessLabel(client))) return
-  const appended = new Set(history.flatMap(({ f, key, value }) => (f === 'append' ? [`${key}\n${String(value)}`] : [])))
+  const appended = new Set(history.filter(({ f }) => f === 'append').map(({ key, value }) => `${key}\n${String(value)}`))
   if (appended.size === 0) return
   const at = history.findIndex(
     ({ type, f, key, value }) =>

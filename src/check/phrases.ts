@@ -63,12 +63,14 @@ export function placed(operation: Operation): string {
   return `(${actor(operation.invoke)} at ${clockOf([operation])(operation)})`
 }
 
+const NO_VALUE: ReadonlySet<string> = new Set(['del', 'acquire', 'release'])
+
 /** What an operation did: `c2's put of Bergen`, `c2's add of 5`. */
 export function deed({ invoke, f }: Operation): string {
   const { value } = invoke
   const name = `${actor(invoke)}'s ${f}`
   if (f === 'cas' && Array.isArray(value)) return `${name} from ${showValue(value[0])} to ${showValue(value[1])}`
-  return f === 'del' || value === null || value === undefined ? name : `${name} of ${showValue(value)}`
+  return NO_VALUE.has(f) || value === null || value === undefined ? name : `${name} of ${showValue(value)}`
 }
 
 /** `c2's put of Bergen was confirmed at 12.7 s, but c1 read Oslo, which is older, at 15.0 s`. `stays`: so did everybody after. */
@@ -89,6 +91,8 @@ const TITLES = {
   refused: 'Refused write to',
   twice: 'Double write to',
   won: 'Two cas won on',
+  heldTwice: 'Two holders of',
+  notHeld: 'Free lock released on',
   several: 'Several values in',
   wrong: 'Wrong answer on',
   back: 'Deleted value back in',

@@ -6,12 +6,13 @@ import type { KvOperation, Value } from './kv-steps.ts'
  * made from it by appends, is free of any observation; so it must not be used where an operation tells only what a value was
  * not, or where add and mul may make any value out of it.
  */
-export function dropUnnoticed(operations: readonly KvOperation[]): KvOperation[] {
+export function dropUnnoticed(operations: readonly KvOperation[]): readonly KvOperation[] {
+  if (!operations.some(({ open }) => open)) return operations
   let appends = false
   for (const { step } of operations) {
-    if (step.kind === 'see-not' || step.kind === 'see-many' || step.kind === 'absurd') return [...operations]
+    if (step.kind === 'see-not' || step.kind === 'see-many' || step.kind === 'absurd') return operations
     if (step.kind === 'change') {
-      if (step.by !== 'append') return [...operations]
+      if (step.by !== 'append') return operations
       appends = true
     }
   }

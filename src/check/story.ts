@@ -6,9 +6,11 @@ import type { Operation } from '../history/operations.ts'
 import type { Violation } from './clusters.ts'
 import { copiesOf } from './copies.ts'
 import { Deadline } from './deadline.ts'
+import { textOf } from './elements.ts'
 import { firstBreach } from './first-breach.ts'
 import { judgeKey, type KeyVerdict } from './judge-key.ts'
 import { type KvOperation, type KvSemantics, type Step, stepsByKey, type Value } from './kv-steps.ts'
+import { mutexStory } from './mutex-story.ts'
 import { actor, clockOf, deed, found, titled, valueWords } from './phrases.ts'
 import { changes, leaves, mayLeave, needs, type Replaced, replacedBy } from './replaced-by.ts'
 import { IMPOSSIBLE, Values } from './values.ts'
@@ -47,6 +49,7 @@ export function storyOf(key: string, operations: readonly Operation[], semantics
   if (last === undefined || (last.operation.outcome === 'fail' && !scene.fits(scene.others))) return refusedButSeen(scene, beginning.last)
   const known = mayHaveBeen(scene, needs(last.step))
   return (
+    mutexStory(key, scene.others, last, scene.evidence) ??
     severalValues(scene, last) ??
     refusedForNothing(scene, last) ??
     bothWon(scene, last) ??
@@ -85,7 +88,7 @@ interface Scene {
 /** Somebody had seen what was then refused. */
 function refusedButSeen({ key, others, evidence }: Scene, refused: Operation): Violation {
   const { f, invoke } = refused
-  const value = f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value
+  const value = textOf(f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value)
   const reader = others.find(
     ({ step, open, end }) => !open && needs(step) === value && !others.some((one) => one.begin < end && mayLeave(one, value)),
   )

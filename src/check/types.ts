@@ -41,6 +41,16 @@ export interface CheckLimits {
   readonly configurations: number
 }
 
+/**
+ * Where the histories of a model have their values.
+ * - `register`: what is written and read, and both halves of a cas.
+ * - `siblings`: the same, but any read may answer a list of concurrent values.
+ * - `set`: what is added, and the elements of a read.
+ * - `queue`: what goes in and comes out.
+ * - `fixed`: the model prescribes the form, such as numbers, and compares no other values.
+ */
+export type ValueShape = 'register' | 'siblings' | 'set' | 'queue' | 'fixed'
+
 export interface Checker {
   readonly name: string
   /** One line for help. */
@@ -49,6 +59,8 @@ export interface Checker {
   readonly of?: AskedStore
   /** What should be read once more before it judges: every key that was written, or those that nobody has read since; every queue, or every thing in a store that only one mode has. */
   readonly wantsReads?: 'every-key' | 'unread-keys' | 'every-queue' | 'every-thing'
+  /** Where a history file has values that it compares; `fixed` if left out. */
+  readonly values?: ValueShape
   /** It judges by what the network did, too: `scene` is there. */
   readonly wantsScene?: true
   /** `faults`: what was done to the cluster, for checks that tell times by it. */

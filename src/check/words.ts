@@ -1,13 +1,18 @@
+import { CANONICAL } from '../history/file/values.ts'
 import type { Operation } from '../history/operations.ts'
 import { processLabel } from '../history/process-label.ts'
 import type { HistoryEvent } from '../history/types.ts'
 import type { KvOperation } from './kv-steps.ts'
 
 const SHOWN = 40
+/** Structures often begin alike, and differ late. */
+const SHOWN_OF_STRUCTURE = 120
 
 /** A value as an answer shows it: `none` for absence, quoted where it holds a space or nothing, cut where it is long. */
 export function showValue(value: unknown): string {
   if (value === null || value === undefined) return 'none'
+  if (typeof value === 'string' && value.startsWith(CANONICAL))
+    return value.length > SHOWN_OF_STRUCTURE + 1 ? `${value.slice(1, SHOWN_OF_STRUCTURE + 1)}…` : value.slice(1)
   const text = typeof value === 'string' ? value : JSON.stringify(value)
   const cut = text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text
   return cut === '' || /[\s"]/.test(cut) ? JSON.stringify(cut) : cut

@@ -44,11 +44,8 @@ export const builtRooms: Partial<Rooms> = {
   },
   models: async () => [...(await import('../check/models.ts')).models.keys()],
   checkHistory: async (history, model) => {
-    const [{ checkHistoryFile, checkHistoryStream }, { findHistory }] = await Promise.all([
-      import('../check/check-file.ts'),
-      import('../report/find-history.ts'),
-    ])
-    return typeof history === 'string' ? checkHistoryFile(findHistory(process.cwd(), history), model) : checkHistoryStream(history, model)
+    const [{ checkInChild }, { findHistory }] = await Promise.all([import('../check/in-child.ts'), import('../report/find-history.ts')])
+    return checkInChild(typeof history === 'string' ? findHistory(process.cwd(), history) : history, model)
   },
   simulate: async ({ mode: name, bug, jobs, ...request }, print, onReport) => {
     const [{ findMode, modes }, { runSimCommand }] = await Promise.all([import('../modes/registry.ts'), import('../sim/command.ts')])

@@ -9,40 +9,33 @@ export function faultOf({ text }: Record<string, unknown>, time: number): FaultE
   return { type: 'fault', time, text: typeof text === 'string' ? text : '' }
 }
 
-/** The event that the fields of an entry tell, whoever wrote it; its process and its time are known. Throws what `bad` makes. */
-export function eventOf(fields: Record<string, unknown>, process: number, time: number, bad: (why: string) => BadHistory): HistoryEvent {
-  const { type, f, key, value, client, node, error, about, was, lineage, facts } = fields
-  const known = TYPES.find((name) => name === type)
-  if (known === undefined) throw bad(`type must be one of ${TYPES.join(', ')}`)
-  if (typeof f !== 'string') throw bad('f must be a word')
-  return {
-    process,
-    type: known,
-    f,
-    key: keyOf(key, bad),
-    value: value === undefined ? null : value,
-    time,
-    ...(typeof client === 'string' ? { client } : {}),
-    ...(typeof node === 'string' ? { node } : {}),
-    ...(typeof error === 'string' ? { error } : {}),
-    ...(about === 'cluster' ? { about } : {}),
-    ...wasOf(was),
-    ...(lineage === undefined ? {} : { lineage: lineageOf(lineage, bad) }),
-    ...factsOf(facts),
-  }
-}
+type Writable<T> = { -readonly [Field in keyof T]: T[Field] }
 
-/** What a refused cas met: as text, like every value that a check compares. */
-function wasOf(was: unknown): { readonly was?: string | null } {
-  if (typeof was === 'number' || typeof was === 'boolean') return { was: String(was) }
-  return typeof was === 'string' || was === null ? { was } : {}
+/**
+ * The event that the fields of an entry tell, whoever wrote it; its process and its time are known. Throws what `bad` makes. It runs for each line of a
+ * history, where object spreads would cost more than parsing the line.
+ */
+export function eventOf(fields: Record<string, unknown>, process: number, time: number, bad: (why: string) => BadHistory): HistoryEvent {
+  const { f, key, value = null, client, node, error, about, was, lineage, facts } = fields
+  const type = TYPES[TYPES.indexOf(fields.type as HistoryEvent['type'])]
+  if (type === undefined) throw bad(`type must be one of ${TYPES.join(', ')}`)
+  if (typeof f !== 'string') throw bad('f must be a word')
+  const event: Writable<HistoryEvent> = { process, type, f, key: keyOf(key, bad), value, time }
+  if (typeof client === 'string') event.client = client
+  if (typeof node === 'string') event.node = node
+  if (typeof error === 'string') event.error = error
+  if (about === 'cluster') event.about = about
+  if (typeof was === 'string' || was === null) event.was = was
+  if (lineage !== undefined) event.lineage = lineageOf(lineage, bad)
+  if (areFacts(facts)) event.facts = facts
+  return event
 }
 
 /** Other tools may mean something else by the word. */
-function factsOf(given: unknown): { readonly facts?: Facts } {
-  const facts = typeof given === 'object' && given !== null ? Object.entries(given) : []
-  const ours = facts.length > 0 && facts.every(([, fact]) => typeof fact === 'string' || typeof fact === 'number')
-  return ours ? { facts: Object.fromEntries(facts) } : {}
+function areFacts(given: unknown): given is Facts {
+  if (typeof given !== 'object' || given === null || Array.isArray(given)) return false
+  const facts = Object.values(given)
+  return facts.length > 0 && facts.every((fact) => typeof fact === 'string' || typeof fact === 'number')
 }
 
 function lineageOf(given: unknown, bad: (why: string) => BadHistory): Lineage {

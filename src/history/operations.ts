@@ -19,7 +19,9 @@ export interface Operation {
 export function pairOperations(history: readonly HistoryEvent[]): Operation[] {
   const operations: (Operation | null)[] = []
   const pending = new Map<number, { readonly slot: number; readonly invoke: HistoryEvent; readonly begin: number }>()
-  for (const [position, event] of history.entries()) {
+  let position = -1
+  for (const event of history) {
+    position += 1
     const started = pending.get(event.process)
     if (event.type === 'invoke') {
       if (started !== undefined)

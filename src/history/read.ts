@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs'
-import { BadHistory } from './bad-history.ts'
+import { BadHistory, unreadable } from './bad-history.ts'
 import { eventOf, faultOf } from './event-of.ts'
 import { Lines } from './file/lines.ts'
 import { textOf } from './file/text.ts'
@@ -46,8 +46,7 @@ export async function* bytesOf(path: string, bytes = Number.POSITIVE_INFINITY): 
   try {
     yield* createReadStream(path, { end: bytes - 1 })
   } catch (cause) {
-    const { code, message } = cause as NodeJS.ErrnoException
-    throw new BadHistory(0, `cannot be read (${code ?? message})`, path)
+    throw unreadable(path, cause)
   }
 }
 

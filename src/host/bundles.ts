@@ -8,6 +8,7 @@ export type Bundle =
   | 'shim.cjs'
   | 'load.js'
   | 'check.js'
+  | 'check-file.js'
   | 'report.js'
   | 'sim.js'
   | 'tasks.js'

@@ -26,7 +26,7 @@ const BUSY: RandomHistoryOptions = {
   spoilt: 0,
 }
 
-function stepsOf(options: RandomHistoryOptions): KvOperation[] {
+function stepsOf(options: RandomHistoryOptions): readonly KvOperation[] {
   return dropUnnoticed(stepsByKey(pairOperations(randomHistory(seeded('cost'), options)), LAB_KV).get('x') ?? [])
 }
 

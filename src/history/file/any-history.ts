@@ -4,12 +4,14 @@ import type { LoadedHistory } from '../read.ts'
 import { FormStream, type Rest } from './form-stream.ts'
 import type { Dialect } from './forms.ts'
 import { Gathered } from './gathered.ts'
+import type { Draft } from './in-order.ts'
 import { jsonLines } from './json-lines.ts'
 import { PrintedLines } from './printed-lines.ts'
 import type { Reading } from './reading.ts'
 import { textOf } from './text.ts'
 
-export interface AnyHistory extends LoadedHistory {
+export interface AnyHistory extends Omit<LoadedHistory, 'events'> {
+  readonly events: readonly Draft[]
   /** How the file was read where that is not plain: what was left out, and in which order its lines are. A sentence each. */
   readonly notes: readonly string[]
 }

@@ -8,12 +8,12 @@ const LARGEST_EXPONENT = 400
 
 /** A text may hold a number that JavaScript would round: worth a closer look than JSON.parse takes. An exponent makes a long number of few digits. */
 export function mayHoldLongNumber(text: string): boolean {
-  return /[\d.]{16}|\d[eE][+-]?\d/.test(text)
+  return /\d(?:[\d.]{15}|[eE][+-]?\d)/.test(text)
 }
 
 /**
- * What a number in a file stands for. One that JavaScript would round, so that two numbers become one, is kept as the text of its digits;
- * every check compares numbers as such text. Undefined for what is no number.
+ * What a number in a file stands for. One that JavaScript would round, so that two numbers become one, is kept as the text of its digits.
+ * Undefined for what is no number.
  */
 export function exactNumber(token: string): number | string | undefined {
   if (token.length <= EXACT_DIGITS && /^\d+$/.test(token)) return Number(token)

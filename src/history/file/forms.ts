@@ -1,9 +1,12 @@
 /**
  * The values of JSON and of EDN, the notation of Clojure in which Jepsen, Knossos and Elle write histories. One reader for both, as they differ in
- * little: it takes a value from a text that may go on later, and keeps numbers exact. What JSON has no word for becomes text as it was written:
- * `:ok`, `\a`, `1/2`. Lists, vectors and sets are arrays; a tagged value or a record is what follows its tag.
+ * little: it takes a value from a text that may go on later, and keeps numbers exact. Lists, vectors and sets are arrays.
+ *
+ * What checks compare is read with its types (`values.ts`). In the other fields of an entry, what JSON has no word for becomes text as it was written
+ * (`:ok`, `\a`, `1/2`), and a tagged value or a record is what follows its tag.
  */
 import { exactNumber } from './exact-number.ts'
+import { ednMap, ednSet, ednTagged, Literal } from './values.ts'
 
 export type Dialect = 'json' | 'edn'
 
@@ -24,7 +27,9 @@ export class BadForm extends Error {
   }
 }
 
-const DEEPEST = 200
+export const MAX_DEPTH = 200
+/** The fields of an entry that are read with their types. */
+const TYPED_FIELDS: ReadonlySet<string> = new Set(['key', 'value', 'was'])
 const SPACE = 32
 const COMMA = 44
 const BLANK = /[\s,]*/y
@@ -49,6 +54,7 @@ export class FormReader {
   readonly #dialect: Dialect
   /** Where the next value, or what is before it, begins. */
   at: number
+  #typed = false
 
   constructor(text: string, dialect: Dialect, at = 0) {
     this.text = text
@@ -85,7 +91,7 @@ export class FormReader {
 
   /** The next value. Throws Unfinished or BadForm, and may then stand anywhere. */
   value(depth = 0): unknown {
-    if (depth > DEEPEST) throw new BadForm(this.at, `values stand more than ${DEEPEST} deep in each other`)
+    if (depth > MAX_DEPTH) throw new BadForm(this.at, `values stand more than ${MAX_DEPTH} deep in each other`)
     const sign = this.skip(depth)
     switch (sign) {
       case '':
@@ -110,6 +116,16 @@ export class FormReader {
     return this.#word()
   }
 
+  /** The same, with keywords, maps, tags and long numbers as Literals. */
+  typedValue(depth = 0): unknown {
+    this.#typed = true
+    try {
+      return this.value(depth)
+    } finally {
+      this.#typed = false
+    }
+  }
+
   #list(closing: string, depth: number): unknown[] {
     this.at += 1
     const values: unknown[] = []
@@ -118,16 +134,20 @@ export class FormReader {
     return values
   }
 
-  #map(depth: number): Record<string, unknown> {
+  #map(depth: number): unknown {
     this.at += 1
-    const entries: [string, unknown][] = []
+    const entries: [unknown, unknown][] = []
     while (this.skip(depth) !== '}') {
       const key = this.value(depth + 1)
       if (this.#dialect === 'json') this.#colon()
-      entries.push([nameOf(key), this.value(depth + 1)])
+      if (this.#typed) entries.push([key, this.value(depth + 1)])
+      else {
+        const name = nameOf(key)
+        entries.push([name, TYPED_FIELDS.has(name) ? this.typedValue(depth + 1) : this.value(depth + 1)])
+      }
     }
     this.at += 1
-    return Object.fromEntries(entries)
+    return this.#typed && this.#dialect === 'edn' ? ednMap(entries, nameOf) : Object.fromEntries(entries)
   }
 
   #colon(): void {
@@ -142,16 +162,15 @@ export class FormReader {
     this.at += 1
     const next = this.text.charAt(this.at)
     if (next === '') throw new Unfinished()
-    if (next === '{') return this.#set(depth)
-    if (next === '"') return this.#string()
-    const tag = this.#token()
-    return tag.startsWith('#') ? `#${tag}` : this.value(depth + 1)
+    if (next === '{') return ednSet(this.#list('}', depth))
+    const tag = next === '"' ? '' : this.#token()
+    if (tag.startsWith('#')) return this.#literal(`#${tag}`)
+    const value = this.value(depth + 1)
+    return this.#typed ? ednTagged(tag, value) : value
   }
 
-  /** In one order, whatever the file has: sets are equal when their elements are. */
-  #set(depth: number): unknown[] {
-    const elements = this.#list('}', depth).map((value) => ({ value, text: JSON.stringify(value) }))
-    return elements.sort((a, b) => (a.text < b.text ? -1 : a.text > b.text ? 1 : 0)).map(({ value }) => value)
+  #literal(text: string): Literal | string {
+    return this.#typed ? new Literal(text) : text
   }
 
   #string(): string {
@@ -195,11 +214,12 @@ export class FormReader {
     if (this.#dialect === 'json') {
       const number = exactNumber(token)
       if (number === undefined) throw new BadForm(from, `${token === '' ? this.text.charAt(from) : token.slice(0, 20)} is no value of JSON`)
-      return number
+      return typeof number === 'number' ? number : this.#literal(number)
     }
     if (token === '') throw new BadForm(from, `nothing begins with ${this.text.charAt(from)}`)
-    if (!/^[+-]?\d/.test(token)) return token
-    return exactNumber(token.replace(/^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)[NM]$/, '$1')) ?? token
+    if (!/^[+-]?\d/.test(token)) return this.#literal(token)
+    const number = exactNumber(token.replace(/^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)[NM]$/, '$1')) ?? token
+    return typeof number === 'number' ? number : this.#literal(number)
   }
 
   /** A word that reaches the end of the text may go on. */
@@ -214,7 +234,8 @@ export class FormReader {
 }
 
 /** The name of a field: `:process` and `"process"` are one. */
-function nameOf(key: unknown): string {
+function nameOf(given: unknown): string {
+  const key = given instanceof Literal ? given.toJSON() : given
   if (typeof key !== 'string') return JSON.stringify(key)
   return key.startsWith(':') ? key.slice(1) : key
 }

@@ -7,13 +7,14 @@ import type { AnyHistory } from './any-history.ts'
 import { expandDrains } from './drains.ts'
 import { type Draft, inOrder, standInBlocks } from './in-order.ts'
 import { keysFromQuestions, keysFromValues } from './independent-keys.ts'
+import { keyId, nameKeys } from './keys.ts'
 import { Times } from './times.ts'
 import { valuesFromAnswers } from './told-by-answers.ts'
 
-const MOST_ENTRIES = 20_000_000
+const MAX_ENTRIES = 20_000_000
 /** Processes that a file names get numbers behind its own, once all are known. Until then theirs are above this. */
 const NAMED = 2 ** 40
-const MOST_PROCESSES = 2 ** 32
+const MAX_PROCESSES = 2 ** 32
 const READS: ReadonlySet<string> = new Set(['read', 'get', 'dequeue'])
 const BLOCKS =
   'the lines of each process stand together and have no time, so the clients are taken to have come one after the other: if they did not, give each line its time'
@@ -25,6 +26,8 @@ export class Gathered {
   readonly #lines: number[] = []
   readonly #faults: FaultEvent[] = []
   readonly #names = new Map<string, number>()
+  /** Types and operations, by their spelling in the file: a history has few. */
+  readonly #words = new Map<string, string>()
   readonly #times = new Times()
   readonly #notes: string[] = []
   readonly #left = new Map<string, { count: number; readonly many: string }>()
@@ -42,14 +45,14 @@ export class Gathered {
 
   add(entry: unknown, line: number): void {
     const bad = (why: string) => new BadHistory(line, why, this.#file)
-    if (this.#events.length >= MOST_ENTRIES) throw bad(`more than ${MOST_ENTRIES} entries`)
+    if (this.#events.length >= MAX_ENTRIES) throw bad(`more than ${MAX_ENTRIES} entries`)
     if (typeof entry !== 'object' || entry === null || Array.isArray(entry))
       throw bad('an entry must have fields: process, type, f and value')
     const fields = entry as Record<string, unknown>
     const given = fields.time ?? null
     const time = given === null ? null : this.#times.read(given)
     if (given !== null && time === null) throw bad('time must be a number of nanoseconds')
-    const type = plainWord(fields.type)
+    const type = this.#plainWord(fields.type)
     if (type === 'fault') {
       this.#faults.push(faultOf(fields, time ?? timeOfLine(line)))
       this.leaveOut('fault', 'faults', 1)
@@ -63,16 +66,17 @@ export class Gathered {
     }
     const process = typeof name === 'number' ? name : this.#numberOf(name)
     if (typeof name === 'number') this.#highest = Math.max(this.#highest, name)
-    const told = {
-      ...fields,
-      type,
-      f: plainWord(fields.f ?? (isTransaction(fields.value) ? 'txn' : undefined)),
-      error: errorText(fields.error),
-      ...(typeof name === 'string' ? { client: fields.client ?? processLabel(name) } : {}),
-    }
-    if (type === 'ok' && READS.has(String(told.f)) && fields.value === undefined) this.#silent += 1
+    // The entry was parsed for this call alone, and a copy of each would double the time.
+    fields.type = type
+    fields.f = this.#plainWord(fields.f ?? (isTransaction(fields.value) ? 'txn' : undefined))
+    if (fields.key !== undefined) fields.key = keyId(fields.key)
+    if (fields.error !== undefined) fields.error = errorText(fields.error)
+    if (typeof name === 'string') fields.client ??= processLabel(name)
+    const event: Draft = eventOf(fields, process, time ?? timeOfLine(line), bad)
+    if (fields.was !== undefined) event.was = fields.was
+    if (fields.value === undefined && type === 'ok' && READS.has(event.f)) this.#silent += 1
     if (time === null) this.#timeless.push(this.#events.length)
-    this.#events.push(eventOf(told, process, time ?? timeOfLine(line), bad))
+    this.#events.push(event)
     this.#lines.push(line)
   }
 
@@ -110,6 +114,7 @@ export class Gathered {
     if (this.#times.counted) fromZero([...this.#faults, ...ordered.events])
     keysFromValues(ordered, this.#file)
     keysFromQuestions(ordered)
+    nameKeys(ordered.events)
     valuesFromAnswers(ordered, this.#file)
     const { events, lines } = expandDrains(ordered, this.#file)
     const left = [...this.#left].map(([one, { count, many }]) => `${count} ${count === 1 ? one : many}`)
@@ -122,6 +127,16 @@ export class Gathered {
     return name === 'nemesis' || (type === 'info' && typeof name === 'string' && given === `:${name}` && !this.#names.has(name))
   }
 
+  /** `:read`, `READ` and `read` are one word. */
+  #plainWord(given: unknown): unknown {
+    if (typeof given !== 'string') return given
+    const known = this.#words.get(given)
+    if (known !== undefined) return known
+    const word = given.trim().replace(/^:/, '').toLowerCase()
+    this.#words.set(given, word)
+    return word
+  }
+
   #numberOf(name: string): number {
     const known = this.#names.get(name)
     if (known !== undefined) return known
@@ -129,11 +144,6 @@ export class Gathered {
     this.#names.set(name, number)
     return number
   }
-}
-
-/** `:read`, `READ` and `read` are one word. */
-function plainWord(given: unknown): unknown {
-  return typeof given === 'string' ? given.trim().replace(/^:/, '').toLowerCase() : given
 }
 
 /** Jepsen gives details in a list: `[:socket-timeout "n1"]`. */
@@ -150,10 +160,11 @@ function isTransaction(value: unknown): boolean {
 /** A number, in quotes or not; a name; null for neither. A number that no client of ours could have is a name as well. */
 function nameOfProcess(given: unknown): number | string | null {
   if (typeof given === 'number' && !Number.isInteger(given)) return null
+  if (typeof given === 'number' && given >= 0 && given < MAX_PROCESSES) return given
   const text = typeof given === 'number' ? String(given) : given
   if (typeof text !== 'string' || text.trim() === '') return null
   const name = text.trim().replace(/^:/, '')
-  if (/^\d+(?:\.0+)?$/.test(name) && Number(name) < MOST_PROCESSES) return Number(name)
+  if (/^\d+(?:\.0+)?$/.test(name) && Number(name) < MAX_PROCESSES) return Number(name)
   return name.toLowerCase() === 'nemesis' ? 'nemesis' : name
 }
 

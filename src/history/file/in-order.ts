@@ -2,8 +2,8 @@ import { BadHistory } from '../bad-history.ts'
 import { processLabel } from '../process-label.ts'
 import type { HistoryEvent } from '../types.ts'
 
-/** An event whose place in the history is not settled yet. */
-export type Draft = { -readonly [Field in keyof HistoryEvent]: HistoryEvent[Field] }
+/** An event whose place in the history is not settled yet. `value` and `was` have the types of the file (`values.ts`). */
+export type Draft = { -readonly [Field in keyof HistoryEvent]: Field extends 'was' ? unknown : HistoryEvent[Field] }
 
 export interface Drafts {
   readonly events: Draft[]

@@ -1,5 +1,6 @@
 import { BadHistory } from '../bad-history.ts'
 import type { Draft, Drafts } from './in-order.ts'
+import { keyId, showKeyId } from './keys.ts'
 
 /** What is asked without a value of its own. */
 const ASKS: ReadonlySet<string> = new Set(['read', 'get', 'dequeue', 'drain', 'acquire', 'release'])
@@ -30,15 +31,16 @@ export function keysFromValues(drafts: Drafts, file: string): void {
     // An answer without a question is refused where operations are paired.
     if (question === undefined) continue
     pending.delete(event.process)
-    if (isPair(event.value) && String(event.value[0]) === question.key) take(event, event.value)
+    if (isPair(event.value) && keyId(event.value[0]) === question.key) take(event, event.value)
     else if (event.type === 'ok' && ASKS.has(event.f))
-      throw new BadHistory(lines[at] ?? 0, `the value must be [key, value] with the key ${question.key}, as it was asked`, file)
+      throw new BadHistory(lines[at] ?? 0, `the value must be [key, value] with the key ${showKeyId(question.key)}, as it was asked`, file)
     else Object.assign(event, { key: question.key, value: question.value })
   }
 }
 
 /** An answer need not repeat the key of its question: what is judged key by key would miss it there. */
 export function keysFromQuestions({ events }: Drafts): void {
+  if (events.every(({ key }) => key === null)) return
   const asked = new Map<number, string | null>()
   for (const event of events) {
     if (event.type === 'invoke') asked.set(event.process, event.key)
@@ -47,7 +49,7 @@ export function keysFromQuestions({ events }: Drafts): void {
 }
 
 function isPair(value: unknown): value is Pair {
-  return Array.isArray(value) && value.length === 2 && value[0] !== null && typeof value[0] !== 'object'
+  return Array.isArray(value) && value.length === 2 && value[0] !== null
 }
 
 function isBareQuestion({ type, f, key, value }: Draft): boolean {
@@ -56,16 +58,16 @@ function isBareQuestion({ type, f, key, value }: Draft): boolean {
 
 /** The answer to `[key, null]` has the key as well. */
 function answersArePairs(events: readonly Draft[]): boolean {
-  const asked = new Map<number, unknown>()
+  const asked = new Map<number, string | null>()
   for (const event of events) {
-    if (isBareQuestion(event)) asked.set(event.process, (event.value as Pair)[0])
-    else if (event.type === 'ok' && isPair(event.value) && asked.get(event.process) === event.value[0]) return true
+    if (isBareQuestion(event)) asked.set(event.process, keyId((event.value as Pair)[0]))
+    else if (event.type === 'ok' && isPair(event.value) && asked.get(event.process) === keyId(event.value[0])) return true
     else asked.delete(event.process)
   }
   return false
 }
 
 function take(event: Draft, [key, value]: Pair): void {
-  event.key = String(key)
+  event.key = keyId(key)
   event.value = value
 }

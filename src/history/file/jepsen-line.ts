@@ -22,7 +22,7 @@ export function jepsenLine(text: string): PrintedOperation | null {
 function valueAndError(text: string, type: string): { readonly value: unknown; readonly error?: string } {
   const reader = new FormReader(`${text}\n`, 'edn')
   try {
-    const value = reader.value()
+    const value = reader.typedValue()
     const more = reader.text.slice(reader.at)
     if (!/^ *(?:\t|\s*$)/.test(more)) throw new BadForm(reader.at, 'more than one value')
     return more.trim() === '' ? { value } : { value, error: more.trim() }

@@ -1,6 +1,6 @@
 import { BadHistory } from '../bad-history.ts'
 import { mayHoldLongNumber } from './exact-number.ts'
-import { BadForm, FormReader, Unfinished } from './forms.ts'
+import { BadForm, FormReader, MAX_DEPTH, Unfinished } from './forms.ts'
 import type { Gathered } from './gathered.ts'
 import { Lines } from './lines.ts'
 import type { Reading } from './reading.ts'
@@ -12,7 +12,9 @@ export function jsonLines(gathered: Gathered, file: string): Reading {
     let value: unknown
     try {
       value = JSON.parse(text)
-      if (mayHoldLongNumber(text)) value = new FormReader(`${text}\n`, 'json').value()
+      // FormReader keeps long numbers exact, and refuses what is too deep.
+      if (mayHoldLongNumber(text) || (text.length > 2 * MAX_DEPTH && isDeeper(value, MAX_DEPTH)))
+        value = new FormReader(`${text}\n`, 'json').value()
     } catch (error) {
       if (error instanceof BadForm) throw new BadHistory(line, error.message, file)
       if (ended || !isUnfinished(text)) throw new BadHistory(line, 'not JSON', file)
@@ -21,6 +23,11 @@ export function jsonLines(gathered: Gathered, file: string): Reading {
     }
     gathered.add(value, line)
   })
+}
+
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return levels < 0
+  return levels < 0 || (Array.isArray(value) ? value : Object.values(value)).some((inner) => isDeeper(inner, levels - 1))
 }
 
 function isUnfinished(text: string): boolean {

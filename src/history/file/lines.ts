@@ -5,7 +5,6 @@ import type { Reading } from './reading.ts'
 
 /** Characters. Beyond twice as many JavaScript has no text. */
 const LONGEST = 2 ** 28
-const LINE_END = /\r\n|\n|\r/g
 
 export class Lines implements Reading {
   readonly #take: (text: string, line: number, ended: boolean) => void
@@ -24,13 +23,13 @@ export class Lines implements Reading {
 
   push(piece: string): void {
     if (piece === '') return
-    const text = this.#halfEnd && piece.startsWith('\n') ? piece.slice(1) : piece
+    const rest = this.#halfEnd && piece.startsWith('\n') ? piece.slice(1) : piece
+    const text = rest.includes('\r') ? rest.replace(/\r\n?/g, '\n') : rest
     this.#halfEnd = piece.endsWith('\r')
     let from = 0
-    for (const { 0: end, index } of text.matchAll(LINE_END)) {
-      this.#parts.push(text.slice(from, index))
-      from = index + end.length
-      this.#give(true)
+    for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', from)) {
+      this.#give(text.slice(from, end), true)
+      from = end + 1
     }
     if (from === text.length) return
     this.#parts.push(text.slice(from))
@@ -39,13 +38,17 @@ export class Lines implements Reading {
   }
 
   end(): void {
-    if (this.#parts.length > 0) this.#give(false)
+    if (this.#parts.length > 0) this.#give('', false)
   }
 
-  #give(ended: boolean): void {
-    const text = this.#parts.length === 1 ? (this.#parts[0] ?? '') : this.#parts.join('')
-    this.#parts = []
-    this.#length = 0
+  /** `last`: the part of the line that is not in `#parts`. */
+  #give(last: string, ended: boolean): void {
+    let text = last
+    if (this.#parts.length > 0) {
+      text = this.#parts.join('') + last
+      this.#parts = []
+      this.#length = 0
+    }
     this.#line += 1
     this.#take(text, this.#line, ended)
   }

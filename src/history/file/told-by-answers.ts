@@ -10,6 +10,7 @@ const WRITES: ReadonlySet<string> = new Set(['write', 'enqueue', 'add', 'cas'])
  * nobody wrote.
  */
 export function valuesFromAnswers({ events, lines }: Drafts, file: string): void {
+  if (!events.some(({ type, f, value }) => value === null && type === 'invoke' && WRITES.has(f))) return
   const pending = new Map<number, number>()
   const unclear: number[] = []
   let chosenLate = false

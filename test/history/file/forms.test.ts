@@ -4,6 +4,7 @@ import { BadHistory } from '../../../src/history/bad-history.ts'
 import { exactNumber } from '../../../src/history/file/exact-number.ts'
 import { FormStream } from '../../../src/history/file/form-stream.ts'
 import { BadForm, type Dialect, FormReader, Unfinished } from '../../../src/history/file/forms.ts'
+import { plainJson } from '../../../src/history/file/values.ts'
 import { edn } from './write.ts'
 
 const RUNS = { seed: 7, numRuns: 300 }
@@ -44,7 +45,7 @@ describe('values', () => {
     const whole = '{:process 0, :type :ok, :value ["a\\n\\u00e5" #{1 2} \\} nil] #_ (x) ; end\n}'
     for (let at = 0; at < whole.length; at++)
       expect(() => new FormReader(whole.slice(0, at), 'edn').value(), whole.slice(0, at)).toThrow(Unfinished)
-    expect(read(whole, 'edn')).toEqual({ process: 0, type: ':ok', value: ['a\nå', [1, 2], '\\}', null] })
+    expect(plainJson(read(whole, 'edn'))).toEqual({ process: 0, type: ':ok', value: ['a\nå', [1, 2], '\\}', null] })
   })
 
   test('whatever stands there, it is a value, unfinished or refused', () => {
