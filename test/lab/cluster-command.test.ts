@@ -1,6 +1,7 @@
 /** Orders of sharded mode that are refused before a server is started or asked. */
 import { expect, test } from 'vitest'
 import { executeClusterCommand } from '../../src/lab/execute/cluster-command.ts'
+import { parseLab } from '../../src/lab/language/lab-file.ts'
 import { Turns } from '../../src/lab/run/turns.ts'
 import type { Scope } from '../../src/lab/scope.ts'
 import { nodeIds } from '../../src/machine/ids.ts'
@@ -31,4 +32,14 @@ test('only the next group, or an incomplete one, needs new servers', () => {
   const grow = sharded.clusterCommands?.find(({ name }) => name === 'grow')
   const needed = (group: string, nodes: number): string | undefined => grow?.newServers?.(group, nodeIds(nodes), {}).join(' ')
   expect([needed('g2', 6), needed('g3', 6), needed('g4', 6), needed('g0', 6), needed('g3', 7)]).toEqual(['', 'n7 n8 n9', '', '', 'n8 n9'])
+})
+
+test('a lab file may name the servers that add has started, and no others', () => {
+  const isRead = (...lines: string[]): boolean => {
+    const text = ['---', 'mode: sharded', '---', '```lab', ...lines.map((line) => `> ${line}`), '```'].join('\n')
+    return parseLab(text, 'a.md', { modes: [sharded] }).ok
+  }
+  expect([isRead('kill n7'), isRead('add g3', 'kill n9'), isRead('add g3', 'kill n10')]).toEqual([false, true, false])
+  const small = ['reset nodes=2 replicas=1', 'add g3', 'add g4']
+  expect([isRead(...small, 'kill n4'), isRead(...small, 'kill n5')]).toEqual([true, false])
 })

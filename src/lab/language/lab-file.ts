@@ -2,6 +2,7 @@
 
 import { nodeIds } from '../../machine/ids.ts'
 import { frontLines, misplacedFront, splitLines } from '../../markdown/lines.ts'
+import type { Settings } from '../../modes/mode.ts'
 import type { ParsedCommand } from './ast.ts'
 import type { CheckWords, LanguageContext, ModeWords } from './context.ts'
 import { type FrontMatter, type Report, readFrontMatter } from './front-matter.ts'
@@ -88,7 +89,7 @@ function readRun(
   context: LabContext,
   report: Report,
 ): LabRun {
-  const reader = new RunReader(run.mode, Number(run.settings.nodes ?? 5), context, report)
+  const reader = new RunReader(run.mode, run.settings, context, report)
   const modes = front.runs.map(({ mode }) => mode.name)
   const parts: LabPart[] = []
   const exercise = pieces.some(isTodo)
@@ -184,8 +185,11 @@ class RunReader {
   #nodes: readonly string[]
   /** How many nodes a fresh cluster has. */
   #started: number
+  #settings: Settings
 
-  constructor(mode: ModeWords, nodes: number, context: LabContext, report: Report) {
+  constructor(mode: ModeWords, settings: Settings, context: LabContext, report: Report) {
+    const nodes = Number(settings.nodes ?? 5)
+    this.#settings = settings
     this.#mode = mode
     this.#spoken = mode
     this.#context = context
@@ -273,10 +277,15 @@ class RunReader {
       this.#spoken = this.#context.modes.find(({ name }) => name === command.mode) ?? this.#spoken
       this.#started = command.nodes ?? this.#started
       this.#nodes = nodeIds(this.#started)
+      this.#settings = { ...this.#settings, ...Object.fromEntries(command.settings.map(({ name, value }) => [name, value])) }
     }
     // Whether it comes in, or goes, is known when it runs: a name that may be there is no slip.
     if (command.name === 'join' && typeof command.node === 'string' && !this.#nodes.includes(command.node))
       this.#nodes = [...this.#nodes, command.node]
+    if (command.name === 'mode-cluster' && Array.isArray(command.about)) {
+      const spec = this.#spoken.clusterCommands?.find(({ name }) => name === command.word)
+      this.#nodes = [...this.#nodes, ...(spec?.newServers?.(command.about[0], this.#nodes, this.#settings) ?? [])]
+    }
     if (command.name === 'at') this.#learn(command.command)
   }
 }

@@ -26,6 +26,7 @@ const MEDDLING: ReadonlySet<string> = new Set([
   'after',
   'every',
   'mode-command',
+  'mode-cluster',
   'let',
 ])
 /** What a lab says now and does later. */
