@@ -66,6 +66,7 @@ const programs = {
   report: 'src/report/page/worker.ts',
   sim: 'src/sim/worker.ts',
   tasks: 'src/host/tasks/thread.ts',
+  'task-process': 'src/host/tasks/task-process.ts',
   'import-hooks': 'src/host/tasks/import-hooks.ts',
   marking: 'src/lab/marking/run-process.ts',
   bench: 'src/bench/relay-worker.ts',

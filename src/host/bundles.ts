@@ -12,6 +12,7 @@ export type Bundle =
   | 'report.js'
   | 'sim.js'
   | 'tasks.js'
+  | 'task-process.js'
   | 'import-hooks.js'
   | 'marking.js'
   | 'bench.js'

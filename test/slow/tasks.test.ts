@@ -1,6 +1,6 @@
 /**
- * A job over 100 MB of text while two workers are killed: the result is that of the same functions in one process, and no process needs more than
- * 512 MB.
+ * A job over 100 MB of text while two workers are killed: the result is that of the same functions in one process, and no server needs more than
+ * 512 MB, its task process included.
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,11 +10,19 @@ import { answers, freshFolder, runBuilt } from '../e2e/run-built.ts'
 
 const TEXT_BYTES = 100_000_000
 const MOST_MB = 512
+/** The functions run in a child process of each server, which notes its own peak memory now and then. */
 const FUNCTIONS = `
+import { appendFileSync } from 'node:fs'
+let calls = 0
+function notePeak(): void {
+  if (calls++ % 10_000 === 0) appendFileSync('peaks.txt', process.resourceUsage().maxRSS / 1024 + ' ')
+}
 export function* map(line: string): Iterable<[string, number]> {
+  notePeak()
   for (const word of line.split(' ')) yield [word, 1]
 }
 export function reduce(_word: string, counts: Iterable<number>): number {
+  notePeak()
   let sum = 0
   for (const count of counts) sum += count
   return sum
@@ -61,5 +69,7 @@ test('100 MB, two killed workers, and the same result', async () => {
   expect(readFileSync(join(folder, 'words.tsv'), 'utf8') === wanted.join('')).toBe(true)
   const memory = memoryIn(folder)
   expect(memory.length).toBeGreaterThan(10)
-  expect(Math.max(...memory)).toBeLessThan(MOST_MB)
+  const peaks = readFileSync(join(folder, 'peaks.txt'), 'utf8').trim().split(' ').map(Number)
+  console.log(`peak memory: server ${Math.max(...memory)} MB, its task process ${Math.round(Math.max(...peaks))} MB`)
+  expect(Math.max(...memory) + Math.max(...peaks)).toBeLessThan(MOST_MB)
 })

@@ -5,8 +5,8 @@ import { inspect } from 'node:util'
 import { shownPath } from './user-files.ts'
 
 const OWN_FOLDER = dirname(fileURLToPath(import.meta.url))
-/** `at name (file:///a/b.ts:2:7)` or `at /a/b.js:2:7` */
-const FRAME = /^ +at (?:async )?(?:[^(/]* \()?((?:file:|\/).*):(\d+):\d+\)?$/gm
+/** `at name (file:///a/b.ts:2:7)`, `at /a/b.js:2:7`, or the `file:///a/b.ts:2` above the stack of a failed import */
+const FRAME = /^(?: +at (?:async )?(?:[^(/]* \()?)?((?:file:\/\/)?\/.*?):(\d+)(?::\d+\)?)?$/gm
 
 function place(script: string, line: number): string | null {
   const path = script.startsWith('file:') ? fileURLToPath(script) : script

@@ -19,6 +19,9 @@ const aborted = new Promise<never>((_, reject) => {
 })
 aborted.catch(() => undefined)
 process.on('uncaughtException', (error) => abort(new Error(explain(error, whereThrown(error)))))
+process.exit = () => {
+  throw new Error('process.exit() cannot end a job: return from the function, or throw an error')
+}
 
 // A thread's console queues its output until the thread is idle. That would fill the memory, and be lost when the job fails.
 for (const level of ['log', 'info', 'debug', 'warn', 'error'] as const)

@@ -55,6 +55,7 @@ test('a failure names the line of the code and of the input', async () => {
     'syntax.mjs': `${REDUCE}export const map = (line => []\n`,
     'missing.ts': `${REDUCE}export { map } from './nowhere'`,
     'top.mjs': '\nundefined.length',
+    'unknown.mjs': "\nimport { third } from './second.ts'",
   }
   expect(await inThread(files, ...Object.keys(files).slice(1))).toEqual([
     "map 1: Cannot read properties of undefined (reading 'trim') (second.ts:3, input text.txt:2)",
@@ -63,10 +64,12 @@ test('a failure names the line of the code and of the input', async () => {
     expect.stringMatching(/^syntax\.mjs cannot be loaded: syntax error: .*\(syntax\.mjs:[23]\)$/),
     'missing.ts cannot be loaded: there is no file ./nowhere to import (missing.ts:2)',
     "top.mjs cannot be loaded: Cannot read properties of undefined (reading 'length') (top.mjs:2)",
+    expect.stringMatching(/export named 'third' \(unknown\.mjs:2\)$/),
   ])
 })
 
 test.each([
+  ['process.exit(0)', expect.stringMatching(/cannot end a job.*\(f\.mjs:2, input text\.txt:1\)$/)],
   ['new Promise(() => {})', 'map 1: f.mjs waits for a promise that is never resolved'],
   ['new Promise(() => setTimeout(() => { throw new Error("late") }))', 'map 1: late (f.mjs:2)'],
   ['{ Promise.reject(new Error("not awaited")); return [] }', 'map 1: not awaited (f.mjs:2)'],
