@@ -150,6 +150,16 @@ describe('an interrupted move', () => {
     expect(users.answer(held).code).toBe('conflict')
   })
 
+  test('is still known as committed after the row has moved on and come back', () => {
+    const users = usersCutBy('account')
+    interrupt(users, 3)
+    users.silent.add('g1')
+    for (const account of ['null', 'Premium']) expect(users.run('update', `101 account=${account}`).outcome).toBe('ok')
+    users.silent.clear()
+    expect(users.run('update', '101 city=Rome').outcome).toBe('ok')
+    expect(shown(users, 'user_id=101 show=city,account')).toEqual(['Rome Premium'])
+  })
+
   test('blocks updates while its new fragment is silent', () => {
     const users = usersCutBy('account')
     interrupt(users, 3)
