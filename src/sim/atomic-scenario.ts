@@ -12,6 +12,8 @@ export interface AtomicScenario extends Scenario {
   readonly pinned: number
   /** The chance that a put is too long for one datagram. */
   readonly long: number
+  /** Operations of the mode that this seed's clients never use. */
+  readonly omitted?: readonly string[]
 }
 
 /** The share of seeds whose clients are in a hurry. */
@@ -110,6 +112,11 @@ const LEASE_SHARE = 0.35
 function withLeases(scenario: AtomicScenario, mode: Mode): AtomicScenario {
   const random = seeded(`${scenario.seed}/leases`)
   if (!mode.settings.some(({ name }) => name === 'lease-percent') || !random.chance(LEASE_SHARE)) return scenario
+  return leased(scenario)
+}
+
+/** With lease reads, and the two rules that they need. */
+export function leased(scenario: AtomicScenario): AtomicScenario {
   const needed = { 'check-quorum': 'on', 'lease-refusal': 'on' }
   return { ...scenario, settings: { ...scenario.settings, ...needed, reads: 'lease' }, preset: `${scenario.preset}, leases` }
 }

@@ -52,11 +52,11 @@ class AtomicTrial implements Trial, Script {
   readonly #pending = new Map<EndpointId, Asked>()
 
   constructor(mode: Mode, scenario: AtomicScenario, monitor: DrawMonitor, promises: AtomicPromises) {
-    const { keys, nodes, pinned, long } = scenario
+    const { keys, nodes, pinned, long, omitted = [] } = scenario
     this.#mode = mode
     this.scenario = scenario
     this.monitor = monitor(scenario)
-    this.#workload = { keys, nodes, pinned, long, operations: mode.operations }
+    this.#workload = { keys, nodes, pinned, long, operations: mode.operations.filter((f) => !omitted.includes(f)) }
     this.#beside = BesideKeys.draw(scenario.seed, mode.operations)
     this.#promises = promises
   }

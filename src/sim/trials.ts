@@ -5,7 +5,7 @@ import { drawDynamoTrial } from './dynamo-trial.ts'
 import { drawJobsTrial } from './jobs-trial.ts'
 import { plainMonitor } from './monitor.ts'
 import { drawPrimaryTrial } from './primary-trial.ts'
-import { RaftMonitor } from './raft-invariants.ts'
+import { drawRaftTrial } from './raft-trial.ts'
 import type { ScenarioChanges } from './scenario.ts'
 import { drawShardedTrial } from './sharded-trial.ts'
 import { drawTasksTrial } from './tasks-trial.ts'
@@ -17,7 +17,7 @@ const TRIALS: ReadonlyMap<string, DrawTrial> = new Map([
   ['jobs', (mode, seed, changes) => (seed % 2 === 0 ? drawTasksTrial : drawJobsTrial)(mode, seed, changes)],
   ['primary', drawPrimaryTrial],
   ['sharded', drawShardedTrial],
-  ['raft', drawAtomicTrial(({ nodes, spares }) => new RaftMonitor(nodes, spares), { copiesAreWhole: true, servesAsPredicted: true })],
+  ['raft', drawRaftTrial],
 ])
 
 const OTHERS = drawAtomicTrial(plainMonitor, { copiesAreWhole: false, servesAsPredicted: false })

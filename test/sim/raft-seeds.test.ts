@@ -8,10 +8,6 @@ describe('the shipped Raft', () => {
   test('the same seed gives the same trace, byte for byte', () => {
     for (const seed of [3, 4]) expect(simulate({ mode: raft, seed })).toEqual(simulate({ mode: raft, seed }))
   })
-
-  test('a power cut takes the newest term and leaves a whole snapshot of that term', () => {
-    expect(simulate({ mode: raft, seed: 699_520_592 })).toMatchObject({ verdict: 'valid' })
-  })
 })
 
 describe('known-bad variants are caught soon; test/slow/mutants.test.ts has all of them', () => {

@@ -46,6 +46,7 @@ export const situations = declareSituations('raft', {
   snapshotBegun: 'a node began to write a snapshot',
   snapshotRestored: 'a node restarted from a snapshot',
   snapshotChunkReceived: 'a follower received a chunk of a snapshot, with more to come',
+  snapshotChunkMissing: 'a follower got a chunk of a snapshot before an earlier one',
   snapshotReceived: 'a follower received the last chunk of a snapshot',
   snapshotInstalled: 'a follower installed a snapshot',
   snapshotResumed: 'a follower went on with a snapshot after a restart or under another leader',

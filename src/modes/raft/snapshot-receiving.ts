@@ -72,6 +72,7 @@ export function handleSnapshot(raft: RaftState, from: EndpointId, message: Of<'s
     }
   }
   const next = raft.snapshots.incoming === incoming ? (incoming?.chunks.length ?? 0) : 0
+  if (number > next) reached(situations.snapshotChunkMissing)
   // What it says it has is on its disk: so a slow disk slows the leader down, and a new life goes on from there.
   raft.sendOnceKept(from, { type: 'snapshot-reply', term, index: about.index, next, missing: number > next, life, lost })
 }
