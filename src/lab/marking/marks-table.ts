@@ -26,7 +26,7 @@ export class MarksTable {
     // A teacher's note behind the last name of the head keeps its place: new columns come after it.
     const width = rows.reduce((most, cells) => Math.max(most, cells.findLastIndex((cell) => cell !== '') + 1), head.length)
     this.#columns = [...Array.from({ length: width }, (_, at) => head[at] ?? ''), ...missing]
-    const filled = rows.filter((cells) => cells.some((cell) => cell !== ''))
+    const filled = rows.filter((cells) => cells.some((cell) => cell.trim() !== ''))
     this.#before = filled
     const numbers = new Map(
       [...this.#handIns().values()].flat().flatMap(({ number, rows: own }) => own.map((cells) => [cells, number] as const)),
@@ -80,8 +80,10 @@ export class MarksTable {
     return new Set(works.flatMap(({ work }) => (work === '' || open.has(work) ? [] : [work])))
   }
 
+  /** A row that a teacher added, such as a total, stays in the table but is no student. */
   get students(): number {
-    return this.#handIns().size
+    const marks = this.#before.filter((cells) => this.#cell(cells, 'block') !== '' || this.#cell(cells, 'work') !== '')
+    return new Set(marks.map((cells) => this.#cell(cells, 'student'))).size
   }
 
   /**
@@ -180,7 +182,9 @@ export class MarksTable {
   }
 
   #cell(cells: Cells, column: (typeof COLUMNS)[number]): string {
-    return plainCell(cells[this.#columns.indexOf(column)] ?? '')
+    const text = plainCell(cells[this.#columns.indexOf(column)] ?? '')
+    // A student is named after a file, where blanks count.
+    return column === 'student' ? text : text.trim()
   }
 
   #lines(rows: readonly Cells[]): string {

@@ -20,6 +20,7 @@ test.each([
   ['another order of columns', `${COLUMNS.toReversed()}\n${quoted(ROW).toReversed()}\n`],
   ['a sep= line', `sep=,\r\n${USUAL}`],
   ['empty lines before the head', `\n\n${USUAL}`],
+  ['a line of blanks', `${USUAL}   \r\n`],
   ['CR line ends', USUAL.replaceAll('\n', '')],
 ])('a table with %s is joined like any other', (_, text) => {
   expect(joined(text)).toBe(USUAL)
@@ -45,6 +46,13 @@ test.each([
   ['a quote that is not closed', `${USUAL}"bob,crash\n${USUAL}`, 'm.csv:3: a cell begins with "'],
 ])('%s is named', (_, text, why) => {
   expect(() => joined(text)).toThrow(why)
+})
+
+test('stray blanks do not double a row, and a total is no student', () => {
+  const edited = `${USUAL.replace('crash', ' crash ')}Total,,2,3\r\n`
+  const { text, students } = joinMarks([USUAL, edited].map((one) => ({ file: 'm.csv', text: one })))
+  expect(text).toBe(`${USUAL}Total,,2,3,,,,,,,1\r\n`)
+  expect(students).toBe(1)
 })
 
 test('any cells are read as they were written', () => {
