@@ -12,6 +12,7 @@ import { valueText } from './words.ts'
 /** Enough for any lesson, and few enough for one screen. */
 const MOST_TABLES = 16
 const MOST_COLUMNS = 32
+const DATE_BOUND = /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/
 
 const TABLE_NAME = /^[a-z][a-z0-9_-]{0,39}$/
 const COLUMN_NAME = /^[A-Za-z][\w-]{0,39}$/
@@ -203,7 +204,8 @@ function rangeIn({ sign, text, isQuoted }: Token, column: Column): Range {
   const at = isQuoted ? -1 : text.indexOf('..')
   const range = at === -1 ? { from: text, to: text } : { from: text.slice(0, at) || null, to: text.slice(at + 2) || null }
   for (const end of [range.from, range.to]) {
-    const why = unfit(column, end)
+    // A bound is only compared, so it need not be a day of the calendar: ..2024-02-31 ends with February.
+    const why = column.kind === 'date' && DATE_BOUND.test(end ?? '') ? null : unfit(column, end)
     if (why !== null) refuse(why)
   }
   // Nothing has a value in common with itself only if it is empty.

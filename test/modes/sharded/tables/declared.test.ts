@@ -152,6 +152,12 @@ describe('a table with a key of two columns', () => {
   })
 })
 
+test('a bound may be a day that its month lacks, and a value may not', () => {
+  const cars = new Groups('cars', 'cars: plate built=date, rows built: ..1999-02-31 | 1999-03-01..')
+  expect(cars.say('insert', 'A1 1999-02-28')).toBe('ok, asked 1 of 2')
+  expect(cars.say('insert', 'A2 1999-02-31')).toMatch(/^fail malformed/)
+})
+
 test('null has a place of its own, and several values can be in one fragment', () => {
   const cars = new Groups('cars', 'cars: plate built=date, rows built: ..1999-12-31 | 2000-01-01..')
   expect(cars.say('insert', 'A1 1984-12-30')).toBe('ok, asked 1 of 2')
