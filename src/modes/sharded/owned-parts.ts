@@ -17,12 +17,16 @@ import type { Claimed } from './recovery.ts'
 /** `coming`: pieces of it arrive. */
 export type Standing = 'open' | 'frozen' | 'coming'
 
-interface OwnedPart extends Part {
+/** A part as its group has it. */
+export interface Holding extends Part {
   readonly version: number
   readonly standing: Standing
-  readonly done: DoneOperations
   /** What has come of it so far, as text. */
   readonly pieces: string
+}
+
+interface OwnedPart extends Holding {
+  readonly done: DoneOperations
 }
 
 /** What the controller says with each step. */
@@ -187,17 +191,19 @@ export class OwnedParts implements KeyOwner {
     return OK
   }
 
+  /** A repeated split is known by its version. The new half proves nothing: it may have moved away since. */
   #split({ id, version, place = '', next = '' }: Order, known: OwnedPart | undefined): StoreAnswer {
     if (known === undefined) return { status: 'gone', value: null }
-    if (this.#parts.has(next)) return OK
+    if (known.version === version) return OK
     this.#parts.set(id, { ...known, version, to: place })
     this.#parts.set(next, { ...known, id: next, version, from: place, done: new DoneOperations(known.done.all) })
     return OK
   }
 
+  /** A repeated merge is known by its version too, since a later split may have given the name `next` to another part. */
   #merge({ id, version, next = '' }: Order, known: OwnedPart | undefined): StoreAnswer {
     const other = this.#parts.get(next)
-    if (known === undefined || other === undefined) return OK
+    if (known === undefined || known.version === version || other === undefined) return OK
     this.#parts.set(id, { ...known, version, to: other.to, done: new DoneOperations([...known.done.all, ...other.done.all]) })
     this.#parts.delete(next)
     this.#dropped.set(next, version)
@@ -227,6 +233,11 @@ export class OwnedParts implements KeyOwner {
   }
 
   // -- for screens, and for snapshots
+
+  /** For the simulator's invariants. A part that changes is replaced by a new object. */
+  get holdings(): readonly Holding[] {
+    return [...this.#parts.values()]
+  }
 
   /** `*`: how many parts the group has, and how many keys. Else: what is known of one part. */
   read(name: string): StoreAnswer {

@@ -1,0 +1,89 @@
+/** The controller's stored state: what a successor reads is what its predecessor knew. */
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { nodeIds } from '../../../src/machine/ids.ts'
+import { seeded } from '../../../src/machine/random.ts'
+import type { Keeper } from '../../../src/modes/council/decider.ts'
+import { ShardController } from '../../../src/modes/sharded/controller.ts'
+import { behind, type Kept, NOTHING_KEPT, readKept, writeKept } from '../../../src/modes/sharded/kept.ts'
+import { PLACEMENTS, type Placement } from '../../../src/modes/sharded/placement.ts'
+import { firstMap } from '../../../src/modes/sharded/shard-map.ts'
+
+const id = fc.nat(14).map((n) => `p${n}`)
+const group = fc.constantFrom('g1', 'g2', 'g3')
+
+test('any state is read back as it was written', () => {
+  const place = fc.string({ unit: fc.constantFrom('a', '0', '\0', '"', 'ë'), maxLength: 3 })
+  const range = fc.record({ id, group, from: place, to: fc.option(place) })
+  const row = range.map((part) => ({ ...part, to: behind(part.from) }))
+  const kept: fc.Arbitrary<Kept> = fc.record({
+    map: fc.record({ version: fc.nat(), groups: fc.array(group), parts: fc.array(fc.oneof(range, row)) }),
+    fresh: fc.array(id),
+    moves: fc.array(fc.tuple(id, group)),
+    reshape: fc.option(fc.record({ f: fc.constantFrom('part-split', 'part-merge'), id, next: id, to: fc.option(place) })),
+    begun: fc.array(fc.string()),
+  })
+  fc.assert(
+    fc.property(kept, (state) => {
+      expect(readKept(writeKept(state))).toEqual(state)
+    }),
+    { seed: 1, numRuns: 200 },
+  )
+})
+
+/** A controller whose groups never answer, so that whatever it begins stays unfinished. */
+class Lone implements Keeper {
+  readonly isSafe = true
+  readonly controller: ShardController
+  kept: string
+  #told: unknown[] = []
+
+  constructor(placement: Placement, kept: string) {
+    this.kept = kept
+    this.controller = new ShardController({ id: 'v0', nodes: nodeIds(9), settings: { placement }, random: seeded(1), bug: 'none' }, this)
+    this.controller.begin(kept, false)
+    this.controller.decide()
+  }
+
+  keep(text: string): void {
+    this.kept = text
+  }
+
+  tell(to: string, message: unknown): void {
+    if (to.startsWith('c')) this.#told.push(message)
+  }
+
+  emit(): void {}
+
+  /** What it tells the client, and its status afterwards. */
+  answer(message: unknown): unknown {
+    this.#told = []
+    this.controller.receive('c1', message)
+    this.controller.decide()
+    return [this.#told, this.controller.status]
+  }
+}
+
+test('a controller that starts from the stored state answers any later requests as the one that stored it', () => {
+  const request = fc.nat(5).map((n) => `c1.a.${n}`)
+  const order = fc.oneof(
+    fc.record({ f: fc.constant('move'), key: id, value: group }),
+    fc.record({ f: fc.constantFrom('grow', 'drain'), key: group }),
+    fc.record({ f: fc.constant('split'), key: fc.constant('p2'), value: fc.constant('ch') }),
+    fc.record({ f: fc.constant('merge'), key: fc.constant('p2'), value: fc.constantFrom('p1', 'p3', 'p4') }),
+  )
+  const version = fc.constantFrom(0, 1, 1, 1, 2)
+  const message = fc.oneof(
+    fc.tuple(order, request, version).map(([asked, name, v]) => ({ type: 'change', request: name, attempt: 1, version: v, ...asked })),
+    fc.record({ type: fc.constant('map-wanted'), version }),
+    fc.record({ type: fc.constant('row-wanted'), request, key: fc.constantFrom('a', 'b'), f: fc.constantFrom('get', 'put') }),
+  )
+  const messages = fc.array(message, { maxLength: 6 })
+  const property = fc.property(fc.constantFrom(...PLACEMENTS), messages, messages, (placement, before, after) => {
+    const original = new Lone(placement, writeKept({ ...NOTHING_KEPT, map: firstMap(placement, ['g1', 'g2']) }))
+    for (const one of before) original.answer(one)
+    const successor = new Lone(placement, original.kept)
+    expect(after.map((one) => successor.answer(one))).toEqual(after.map((one) => original.answer(one)))
+  })
+  fc.assert(property, { seed: 1, numRuns: 200 })
+})
