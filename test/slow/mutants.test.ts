@@ -70,11 +70,11 @@ const CAUGHT_BY: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
     'position-across-epochs': /^sessions$/,
   },
   sharded: {
-    'serve-while-frozen': /^(read safety|nothing lost|linearizable|exactly once)$/,
+    'serve-while-frozen': /^(true outcome|keys travel|equal stores|read safety|nothing lost)$/,
     'sessions-stay-behind': /^exactly once$/,
     'install-twice': /^nothing lost$/,
     'accept-old-map': /^nothing lost$/,
-    'first-map-again': /^(liveness|nothing lost|read safety)$/,
+    'first-map-again': /^(one owner|true map|liveness|nothing lost|read safety)$/,
     'null-nowhere': /^tables$/,
     'move-inserts-only': /^tables$/,
     'gather-ignores-silent': /^tables$/,

@@ -3,9 +3,11 @@
  * so; then the client asks the controller for a newer map. What it does has a name of its own, which every group knows: so it counts once, wherever
  * it is asked again.
  */
+
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../machine/contract.ts'
 import { PROBE_KEY } from '../../machine/ids.ts'
 import type { Random } from '../../machine/random.ts'
+import { reached } from '../../machine/situations.ts'
 import { MS } from '../../machine/time.ts'
 import { DisklessMachine } from '../diskless.ts'
 import { SubClient } from '../led/sub-client.ts'
@@ -18,6 +20,7 @@ import { ORDERS, parseTold, type ToController } from './messages.ts'
 import { isDirectory, placeOf } from './placement.ts'
 import { readOptions, type ShardOptions } from './settings.ts'
 import { groupOf, groupsOf, NO_MAP, partAt, type ShardMap, serversOf } from './shard-map.ts'
+import { situations } from './situations.ts'
 
 /** One that is asked for the map, or to do something, is asked again after this. */
 const AGAIN_US = 100 * MS
@@ -166,6 +169,7 @@ export class ShardClient extends DisklessMachine {
     if (this.nowUs < job.retryUs && this.#map.version <= job.refusedVersion) return
     if (job.group !== null && job.rpc === 'maybe') return
     if (job.group !== null) {
+      reached(situations.leftUnanswered)
       // It may have done it, and then the part took that along.
       job.isUnsure = true
       job.detours.add(job.group)
@@ -208,6 +212,7 @@ export class ShardClient extends DisklessMachine {
 
   #answered(job: Job, result: OperationResult): void {
     if (result.code === 'moved' && job.operation.via === undefined) {
+      reached(situations.redirected)
       // The map may say the same for a moment: the part is on its way.
       if (job.group !== null) job.detours.add(job.group)
       job.group = null
@@ -225,6 +230,7 @@ export class ShardClient extends DisklessMachine {
   }
 
   #late({ operation, isUnsure, group, waitsFor, waitCode }: Job): void {
+    if (isUnsure && group === null && operation.f !== 'get') reached(situations.unsureAtTimeout)
     const isUnknown = isUnsure || (group !== null && operation.f !== 'get')
     if (ORDERS.some((name) => name === operation.f)) {
       const why = waitsFor ?? 'no controller answers'

@@ -2,7 +2,9 @@
  * The controller keeps the map: which group has which part. It decides what people ask for and tells clients the map. How a part gets to another group
  * stands in moving.ts.
  */
+
 import type { EndpointId, Message } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { MS } from '../../machine/time.ts'
 import type { Decider, Keeper } from '../council/decider.ts'
 import type { ChangeAnswer } from '../led/messages.ts'
@@ -17,6 +19,7 @@ import { isDirectory } from './placement.ts'
 import { isFromBefore, Recovery, whyNoMap } from './recovery.ts'
 import { readOptions, type ShardOptions } from './settings.ts'
 import { firstMap, groupOf, groupsOf, partAt, type ShardMap, serversOf } from './shard-map.ts'
+import { situations } from './situations.ts'
 
 export interface ControllerStatus {
   readonly role: 'controller' | 'standby'
@@ -81,6 +84,8 @@ export class ShardController implements Decider {
 
   begin(kept: string | null, forgot: boolean): void {
     this.#kept = readKept(kept)
+    if (this.#kept.moves.length > 0) reached(situations.moveResumed)
+    if (this.#kept.reshape !== null) reached(situations.reshapeResumed)
     this.#orders.forget()
     // A standby may take over a map with a new group before it is told of that group's servers.
     this.#reach(this.#kept.map.groups)
@@ -94,8 +99,10 @@ export class ShardController implements Decider {
     const done = (kept: Kept): void => {
       this.#recovery = null
       this.#keep(kept)
+      reached(situations.recoveryFinished)
       this.#keeper.emit('map-again', { version: kept.map.version })
     }
+    reached(situations.recoveryBegun)
     this.#keeper.emit('map-lost', { groups: this.#terms.all })
     const by = this.#random.between(0, 0x7fffffff).toString(36)
     return new Recovery({ orders: this.#orders, terms: this.#terms, first: this.#first, by, done })
@@ -155,6 +162,7 @@ export class ShardController implements Decider {
     if (map.version === 0) return
     const isKnown = partAt(map, key) !== null
     const why = isKnown || f === 'get' ? null : whyFull(map, key)
+    if (!isKnown) reached(f === 'get' ? situations.keyUnknown : situations.rowAdded)
     // Nobody else may have given it a place since.
     if (!isKnown && f === 'get') this.#tell(to, { type: 'no-row', request }, true)
     else if (why !== null) this.#tell(to, { type: 'no-row', request, why }, false)
@@ -255,11 +263,19 @@ export class ShardController implements Decider {
     if (map.version === 0 || (fresh.length > 0 && !isDirectory(this.#options.placement)))
       return { state: 'waiting', why: 'the controller has not opened all parts yet' }
     const why = whyNot(this.#kept, ask, this.#terms)
-    if (why !== null) return { state: 'refused', why }
+    if (why !== null) {
+      reached(situations.changeRefused)
+      return { state: 'refused', why }
+    }
     // One thing after the other: what a second one means depends on what the first one does.
-    if (moves.length > 0 || reshape !== null) return { state: 'waiting', why: 'other parts are moving' }
+    if (moves.length > 0 || reshape !== null) {
+      reached(situations.changeQueued)
+      return { state: 'waiting', why: 'other parts are moving' }
+    }
     if (ask.version !== map.version) return { state: 'ask-again', why: 'the map has changed' }
     const kept = planned({ ...this.#kept, begun: [...begun.slice(1 - MOST_BEGUN), ask.request] }, ask, this.#terms)
+    if (kept.map.groups.length > map.groups.length) reached(situations.groupAdded)
+    if (kept.map.groups.length < map.groups.length) reached(situations.groupDrained)
     this.#planned = kept.moves.length
     if (this.#planned > 0) this.#keeper.emit('moves', { parts: this.#planned, first: kept.moves[0]?.[0], to: kept.moves[0]?.[1] })
     this.#keep(kept)

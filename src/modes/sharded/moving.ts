@@ -2,11 +2,13 @@
  * Parts on their way to other groups, and parts that are cut or joined: one after the other. Each step is an order to one group and may be repeated, so
  * whoever comes after a controller that died begins the move anew and finishes it.
  */
+import { reached } from '../../machine/situations.ts'
 import { reshaped } from './changes.ts'
 import type { Kept, Reshape } from './kept.ts'
 import type { Orders, Step } from './orders.ts'
 import type { Order } from './owned-parts.ts'
 import type { PlacedPart } from './shard-map.ts'
+import { situations } from './situations.ts'
 
 interface MovingOptions {
   readonly orders: Orders
@@ -48,6 +50,7 @@ export class Moving {
       return
     }
     this.#isBusy = true
+    reached(situations.moveBegun)
     const order = orderOf(part, map.version + 1)
     const copy = (keys: string | null): void => {
       this.#carried = Number(keys ?? 0)
@@ -68,6 +71,7 @@ export class Moving {
   #copy(part: PlacedPart, to: string, order: Order, at: number): void {
     const after = (value: string | null): void => {
       if (value === null) {
+        reached(situations.movedAlready)
         this.#finish(part, to)
         return
       }
@@ -104,6 +108,7 @@ export class Moving {
     const { map } = this.#options.kept()
     const part = map.parts.find(({ id }) => id === reshape.id)
     if (part === undefined) return
+    reached(situations.reshapeBegun)
     const version = map.version + 1
     this.#isBusy = true
     const after = (): void => {

@@ -7,6 +7,7 @@ import type { Mode } from '../mode.ts'
 import { refuse as refuseRaft } from '../raft/contradictions.ts'
 import { RaftNode } from '../raft/node.ts'
 import { raft } from '../raft/raft.ts'
+import { situations as raftSituations } from '../raft/situations.ts'
 import { subjects as raftSubjects, readStatus } from '../raft/view.ts'
 import { bugs } from './bugs.ts'
 import { clusterCommands, commands } from './commands.ts'
@@ -18,6 +19,7 @@ import { ORDERS } from './messages.ts'
 import { OwnedParts } from './owned-parts.ts'
 import { readOptions, settings } from './settings.ts'
 import { groupOf, groupsOf, serversOf } from './shard-map.ts'
+import { situations } from './situations.ts'
 import { TableClient } from './tables/client.ts'
 import { FragmentReader } from './tables/fragment-reader.ts'
 import { whyNoTables } from './tables/known.ts'
@@ -30,6 +32,14 @@ import { ShardWatch } from './watch.ts'
 function raftTimes({ settlesMs, silenceMs, counters }: Mode): Pick<Mode, 'settlesMs' | 'silenceMs' | 'counters'> {
   return { ...(settlesMs && { settlesMs }), ...(silenceMs && { silenceMs }), ...(counters && { counters }) }
 }
+
+/** Raft's situations in which the parts of a group have to survive. */
+const OF_A_GROUP = [
+  raftSituations.leaderElected,
+  raftSituations.snapshotRestored,
+  raftSituations.snapshotInstalled,
+  raftSituations.wipedNodeRenewed,
+]
 
 const OF_A_NODE = raftSubjects.filter(({ args }) => args === 'node')
 
@@ -46,6 +56,7 @@ export const sharded: Mode = {
   },
   glossary,
   bugs,
+  situations: [...Object.values(situations), ...OF_A_GROUP],
   operations: ['get', ...operationsOf('keys'), ...dataCommands.map(({ name }) => name), ...ORDERS],
   unsupported: {
     leader: 'each group here has its own; type nodes to see them, then name one, such as n1',

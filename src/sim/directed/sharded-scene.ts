@@ -8,7 +8,8 @@ import { readController } from '../../modes/sharded/view.ts'
 import type { Endpoint } from '../endpoint.ts'
 import { Violation } from '../monitor.ts'
 import { CALM, type NetworkProfile } from '../network.ts'
-import { GroupMonitors } from '../sharded-trial.ts'
+import { GroupMonitors } from '../sharded-groups.ts'
+import { ShardedMonitor } from '../sharded-invariants.ts'
 import { Scene } from './scene.ts'
 
 const NODES: readonly EndpointId[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
@@ -20,14 +21,18 @@ interface SceneOptions {
   /** On top of the defaults. */
   readonly settings?: Readonly<Record<string, string>>
   readonly network?: NetworkProfile
+  /** Also check the rules of ownership and of the controllers. Without them a known-bad variant goes on until a client sees the harm. */
+  readonly allInvariants?: boolean
 }
 
 /** Two groups unless said. */
 export class ShardScene extends Scene {
   readonly #placement: Placement
 
-  constructor(seed: number, { bug = 'none', nodes = NODES, settings = {}, network = CALM }: SceneOptions = {}) {
-    super({ mode: sharded, seed, bug, nodes, settings, network, monitor: (ids) => new GroupMonitors(ids) })
+  constructor(seed: number, { bug = 'none', nodes = NODES, settings = {}, network = CALM, allInvariants = false }: SceneOptions = {}) {
+    const monitor = (ids: readonly EndpointId[]): GroupMonitors =>
+      allInvariants ? new ShardedMonitor(ids, settings) : new GroupMonitors(ids)
+    super({ mode: sharded, seed, bug, nodes, settings, network, monitor })
     this.#placement = readOptions(settings).placement
   }
 

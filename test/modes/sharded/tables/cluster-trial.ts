@@ -8,7 +8,7 @@ import { isTableOperation } from '../../../../src/modes/sharded/tables/schema.ts
 import { calmWorld } from '../../../../src/sim/directed/calm-world.ts'
 import type { Endpoint } from '../../../../src/sim/endpoint.ts'
 import { CALM } from '../../../../src/sim/network.ts'
-import { GroupMonitors } from '../../../../src/sim/sharded-trial.ts'
+import { GroupMonitors } from '../../../../src/sim/sharded-groups.ts'
 import type { World } from '../../../../src/sim/world.ts'
 import { TableHistory } from './table-history.ts'
 

@@ -1,0 +1,46 @@
+/** The rare situations of sharded mode. Those of a group are reported by the simulator's ledger, once for each committed entry. */
+import { declareSituations } from '../../machine/situations.ts'
+
+export const situations = declareSituations('sharded', {
+  // The controller.
+  moveBegun: 'a controller began to move a part',
+  reshapeBegun: 'a controller began to split a part or to merge two',
+  moveResumed: 'a controller took over a move that another incarnation began',
+  reshapeResumed: 'a controller took over a split or a merge that another incarnation began',
+  movedAlready: 'a resumed move found that the old group had dropped the part',
+  groupAdded: 'a group was added and the parts were rebalanced',
+  groupDrained: 'a group was drained',
+  changeQueued: 'a change of the map had to wait for an earlier one',
+  changeRefused: 'a controller refused a change of the map',
+  rowAdded: 'a directory got a row for a new key',
+  keyUnknown: 'a directory was asked for a key that nobody wrote',
+  deposedAsked: 'a deposed controller got a request that only the decider may answer',
+  recoveryBegun: 'a controller without its disk began to rebuild the map',
+  recoveryFinished: 'a controller rebuilt the map from the groups',
+  // A group.
+  partFrozen: 'a group froze a part',
+  pieceStored: 'a group stored a piece of a part that needs several',
+  partArrived: 'a group opened a part that another group gave it',
+  partDropped: 'a group dropped a part that it gave away',
+  partReturned: 'a part returned to a group that had dropped it',
+  returnedWithoutKey: 'a part returned without a key that was deleted while it was away',
+  partSplit: 'a group split a part',
+  partsMerged: 'a group merged two parts',
+  splitThenMoved: 'a half of a split part moved',
+  mergedThenMoved: 'a merged part moved',
+  stepRepeated: 'a group got a step of a move, split or merge a second time',
+  staleOrderRefused: 'a group refused an order of an older map',
+  claimRefused: 'a group refused the claim of a recovering controller as too old',
+  partThawed: 'a recovery reopened a frozen part',
+  copyDiscarded: 'a recovery discarded the second copy of a part',
+  writeWhileFrozen: 'a write met a frozen part',
+  retryAfterMove: 'a retried write was deduplicated by the new group of its part',
+  retryAfterReshape: 'a retried write was deduplicated after a merge or a split, and a move',
+  restoredAfterDrop: 'a server loaded a snapshot of a group that had dropped a part',
+  restoredInMove: 'a server loaded a snapshot while its group had a frozen or incomplete part',
+  // A client.
+  redirected: 'a group told a client that it does not have the key',
+  leftUnanswered: 'a client left a group for another one without an answer',
+  unsureAtTimeout: 'a write with a lost answer timed out while its part was moving again',
+  newKeyRead: 'a new key was read at once by another client',
+})
