@@ -4,6 +4,7 @@
  */
 import type { EndpointId, Input, InspectQuery, OperationResult, Stream } from '../machine/contract.ts'
 import type { StoredRecord } from '../modes/dynamo/house.ts'
+import { readHistory } from '../modes/dynamo/ring/history.ts'
 import type { DynamoOptions } from '../modes/dynamo/settings.ts'
 import type { DynamoStatus } from '../modes/dynamo/status.ts'
 import type { Copy } from '../modes/dynamo/versions.ts'
@@ -22,6 +23,8 @@ export interface Watched {
   readonly nodes: readonly EndpointId[]
   readonly spares: readonly EndpointId[]
   readonly keys: readonly string[]
+  /** A scripted fault makes members leave, though there are no spares. */
+  readonly changesMembers?: boolean
 }
 
 export class DynamoMonitor implements Monitor {
@@ -36,11 +39,13 @@ export class DynamoMonitor implements Monitor {
   readonly #views = new Views()
   /** Maps differ in this seed: nodes come and go, or had not met. */
   readonly #moves: boolean
+  /** The deletes that each node has ever stored in a copy of its own, as `node op`. */
+  readonly #tombstones = new Set<string>()
   readonly #counts = { joins: 0, leaves: 0, hints: 0, drops: 0, cleanings: 0 }
   #look: (node: EndpointId, query: InspectQuery) => unknown = () => null
 
-  constructor({ nodes, spares, keys }: Watched, options: DynamoOptions, graph: Graph) {
-    this.#moves = spares.length > 0 || options.founders !== null
+  constructor({ nodes, spares, keys, changesMembers = false }: Watched, options: DynamoOptions, graph: Graph) {
+    this.#moves = changesMembers || spares.length > 0 || options.founders !== null
     this.#graph = graph
     this.#keys = keys
     this.#options = options
@@ -174,6 +179,7 @@ export class DynamoMonitor implements Monitor {
       case 'copy': {
         const before = node.written.copies.get(record.key) ?? null
         this.#events.copy(node.node, record.key, record.copy, before)
+        for (const { op, value } of record.copy.versions) if (value === null) this.#tombstones.add(`${node.node} ${op}`)
         this.#areConcurrent(node.node, record.key, record.copy)
         node.write(stream, record)
         if (before !== null) this.#losses.keeps(node.node, record.key, before, record.copy, 'copy')
@@ -190,6 +196,7 @@ export class DynamoMonitor implements Monitor {
       }
       case 'drop': {
         this.#counts.drops++
+        if (record.reaped !== null) this.#homesHadIt(node.node, record.key, record.reaped)
         const before = node.written.copies.get(record.key) ?? null
         node.write(stream, record)
         this.#losses.dropped(node, record.key, before)
@@ -210,6 +217,17 @@ export class DynamoMonitor implements Monitor {
   }
 
   // -- what must hold
+
+  /** A home that never got the tombstone would bring the deleted value back once the others have reaped it. */
+  #homesHadIt(node: EndpointId, key: string, tombstone: Copy): void {
+    // The map may have changed since the homes were asked.
+    if (this.#moves) return
+    const ring = this.#rings.of(readHistory(readDynamoStatus(this.#look(node, { what: 'status' })).history))
+    for (const home of ring.homes(ring.partitionOf(key)))
+      for (const op of opsOf(tombstone))
+        if (!this.#tombstones.has(`${home} ${op}`))
+          throw new Violation('all homes before reaping', `${node} reaped ${op} of ${key}, and its home ${home} never had that delete`)
+  }
 
   #isAbsent(node: EndpointId, { home, key }: { readonly home: EndpointId; readonly key: string }): void {
     const name = 'hints only for absent homes'

@@ -6,6 +6,7 @@ import { SECOND } from '../machine/time.ts'
 import { convergesWithinUs } from '../modes/dynamo/rest.ts'
 import { type DynamoOptions, readOptions } from '../modes/dynamo/settings.ts'
 import type { Mode } from '../modes/mode.ts'
+import { drawDynamoFaults } from './dynamo-faults.ts'
 import { Freshness } from './dynamo-freshness.ts'
 import { Graph, type GraphWrite } from './dynamo-graph.ts'
 import { DynamoMonitor } from './dynamo-invariants.ts'
@@ -15,6 +16,7 @@ import { DynamoWorkload } from './dynamo-workload.ts'
 import { type Judgement, judge } from './judge.ts'
 import { Violation } from './monitor.ts'
 import type { ScenarioChanges } from './scenario.ts'
+import type { ScriptedFault } from './scripted-fault.ts'
 import type { Ask, Script, Stage, Trial } from './trial.ts'
 
 const FLOOR_OPS = 100
@@ -40,6 +42,7 @@ export class DynamoTrial implements Trial, Script {
   readonly monitor: DynamoMonitor
   readonly script: Script = this
   readonly floorOps = FLOOR_OPS
+  readonly aimedFaults: readonly ScriptedFault[]
   readonly #mode: Mode
   readonly #options: DynamoOptions
   readonly #graph = new Graph()
@@ -52,7 +55,9 @@ export class DynamoTrial implements Trial, Script {
     this.#mode = mode
     this.scenario = scenario
     this.#options = readOptions(scenario.settings)
-    this.monitor = new DynamoMonitor(scenario, this.#options, this.#graph)
+    const { scripts, changesMembers } = drawDynamoFaults(scenario)
+    this.aimedFaults = scripts
+    this.monitor = new DynamoMonitor({ ...scenario, changesMembers }, this.#options, this.#graph)
     this.#freshness = isStrictFresh(this.#options) ? new Freshness(this.#options, this.#graph, this.monitor) : null
     this.#workload = new DynamoWorkload({ ...scenario, n: this.#options.n })
   }

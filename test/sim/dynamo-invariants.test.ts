@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { emptyOutput, type Input, type MachineEvent, type Message, type Send, type Stream } from '../../src/machine/contract.ts'
 import type { StoredRecord } from '../../src/modes/dynamo/house.ts'
 import { encodeRecord } from '../../src/modes/dynamo/records.ts'
+import { showHistory } from '../../src/modes/dynamo/ring/history.ts'
 import { readOptions } from '../../src/modes/dynamo/settings.ts'
 import type { Copy } from '../../src/modes/dynamo/versions.ts'
 import { Graph } from '../../src/sim/dynamo-graph.ts'
@@ -10,6 +11,7 @@ import { DynamoMonitor } from '../../src/sim/dynamo-invariants.ts'
 
 const KEY = 'k'
 const NODES = ['n1', 'n2', 'n3']
+const FOUNDERS = NODES.map((node) => ({ kind: 'join', node, at: 0, by: node }) as const)
 
 /** `copyOf('c1.1 n1:1', 'c2.1 n2:1')`, having seen these events and those named in `seen`. */
 function copyOf(versions: readonly string[], seen: Readonly<Record<string, number>> = {}): Copy {
@@ -32,7 +34,7 @@ function cluster(settings: Readonly<Record<string, string>> = {}, spares: readon
   const graph = new Graph()
   const monitor = new DynamoMonitor({ nodes: NODES, spares, keys: [KEY] }, readOptions({ w: '1', ...settings }), graph)
   const hints = new Map<string, Readonly<Record<string, number>>>()
-  monitor.attach((node) => ({ mapDigest: 'm', hints: hints.get(node) ?? {} }))
+  monitor.attach((node) => ({ mapDigest: 'm', history: showHistory(FOUNDERS), hints: hints.get(node) ?? {} }))
   const written = new Map<string, number>()
   let nowUs = 0
   /** The node takes a turn every half second. */
@@ -255,7 +257,8 @@ describe('disks', () => {
       [made('c1.1'), made('c1.1'), /that there was c1.1 of k/],
     ]
     for (const [old, again, lost] of needed) {
-      const [gone, written, synced] = [cluster(), cluster(), cluster()]
+      // With a spare the homes may change, so a reaped delete is not held against them.
+      const [gone, written, synced] = [cluster({}, ['n4']), cluster({}, ['n4']), cluster({}, ['n4'])]
       for (const { store } of [gone, written, synced]) store('n1', old)
       expect(() => gone.compact('n1', 1)).toThrow(lost)
       written.write('n1', again)
@@ -379,4 +382,15 @@ describe('siblings and hints', () => {
     expect(() => store('n2', hint('n3', copyOf(['c1.1 n1:1'])))).toThrow(/for n3, whom nobody takes to be down/)
     expect(() => store('n3', hint('n3', copyOf(['c1.1 n1:1'])))).toThrow(/a hint of k for itself/)
   })
+})
+
+test('a tombstone is reaped only after every home had it', () => {
+  const deleted = tombstone(copyOf(['c1.1 n1:1']))
+  const reapAfter = (homes: readonly string[]) => (): void => {
+    const { store } = cluster()
+    for (const home of homes) store(home, record(deleted))
+    store('n1', { kind: 'drop', key: KEY, reaped: deleted })
+  }
+  expect(reapAfter(['n1', 'n2'])).toThrow('n1 reaped c1.1 of k, and its home n3 never had that delete')
+  expect(reapAfter(NODES)).not.toThrow()
 })

@@ -4,6 +4,9 @@ import { dynamo } from '../../src/modes/dynamo/dynamo.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { firstBreach } from '../sim/first-seed.ts'
 
+/** The seeds below reach their situations under the random fault mix alone. */
+const UNAIMED = { aimedShare: 0 }
+
 describe('the shipped Dynamo', () => {
   test('the same seed gives the same trace, byte for byte', () => {
     expect(simulate({ mode: dynamo, seed: 12 })).toEqual(simulate({ mode: dynamo, seed: 12 }))
@@ -17,7 +20,7 @@ describe('the shipped Dynamo', () => {
     [509_232_222, 'a source lost its disk in the middle of a session'],
     [41_004_172, 'the only home was wiped while a leaver still had the key'],
   ])('strict reads are fresh under seed %i, where %s', (seed) => {
-    expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()
+    expect(simulate({ mode: dynamo, seed, changes: UNAIMED }).violation).toBeUndefined()
   })
 
   test.each([
@@ -25,7 +28,7 @@ describe('the shipped Dynamo', () => {
     [509_233_106, 'a stand-in minted on a copy whose full clock had never seen its last event'],
     [854_235_487, 'the only question that a home did not answer was too large for one datagram'],
   ])('no rule breaks under seed %i, where %s', (seed) => {
-    expect(simulate({ mode: dynamo, seed }).violation).toBeUndefined()
+    expect(simulate({ mode: dynamo, seed, changes: UNAIMED }).violation).toBeUndefined()
   })
 })
 

@@ -2,11 +2,14 @@
  * A stream grows at its end, and what was replaced stays where it was. So now and then all that is needed is stored again at the end, a
  * little at a time; once that is durable, what was there before may go.
  */
+
 import { assert } from '../../machine/assert.ts'
 import type { Stream } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { StoredRecord } from './house.ts'
 import type { Kernel } from './kernel.ts'
 import type { Place, Thing } from './needed.ts'
+import { situations } from './situations.ts'
 
 /** Old records may take so many times what the needed ones do, so that at most a third is written on top of what clients write. */
 const OLD_PART = 3
@@ -51,6 +54,7 @@ export class Cleaner {
     const { last } = this.#kernel.written(stream)
     const round: Round = { upTo: last, bytes: needed[stream].all, places: needed[stream].places() }
     this.#rounds[stream] = round
+    reached(situations.compactionStarted)
     // Old copies also tell which writes there were: that is written down before they go.
     if (stream === 'log') this.#storeAgain({ kind: 'made' })
     this.#goOn(stream, round)
@@ -86,6 +90,7 @@ export class Cleaner {
       this.#gone[stream] = bytes
       this.#rounds[stream] = null
       kernel.compact(stream, upTo)
+      reached(situations.compactionDone)
       kernel.count('disk-cleanings')
     }
     if (kernel.bug === 'compact-too-early') drop()

@@ -2,7 +2,9 @@
  * This node's own copies, all in memory, each change a record: what it keeps of every key, which partition that belongs to, and a hash
  * tree of every partition.
  */
+
 import { assert } from '../../machine/assert.ts'
+import { reached } from '../../machine/situations.ts'
 import { Graves } from './graves.ts'
 import { Healing } from './healing.ts'
 import type { Cause, Copies, House, StoredRecord } from './house.ts'
@@ -12,6 +14,7 @@ import type { Thing } from './needed.ts'
 import { RecentWrites } from './recent-writes.ts'
 import type { Ring } from './ring/ring.ts'
 import { siblingsOf } from './siblings.ts'
+import { situations } from './situations.ts'
 import { same } from './versions/causality.ts'
 import type { Copy, Version } from './versions.ts'
 import { WriteBuffer } from './write-buffer.ts'
@@ -61,7 +64,10 @@ export class CopyStore implements Copies {
       if (record.reaped !== null) this.#graves.add(record.key, record.reaped)
     }
     if (record.kind === 'reaped') this.#graves.add(record.key, record.copy)
-    if (record.kind === 'made') this.#writes.recover(record.writes)
+    if (record.kind === 'made') {
+      reached(situations.recoveredCompacted)
+      this.#writes.recover(record.writes)
+    }
   }
 
   again(thing: Thing): StoredRecord | null | undefined {

@@ -16,6 +16,7 @@ import { DynamoNode } from './node.ts'
 import { predict } from './predict.ts'
 import { askKeys } from './questions.ts'
 import { presets, readOptions, refuse, settings } from './settings.ts'
+import { situations } from './situations.ts'
 import { statusOf } from './status.ts'
 import { keySubjects, subjects, summarize } from './view.ts'
 import { DynamoWatch } from './watch.ts'
@@ -53,6 +54,7 @@ export const dynamo: Mode = {
   },
   glossary,
   bugs,
+  situations: Object.values(situations),
   // What a write holds while it waits for its replicas dies young then: a tenth less processor time a put where all cores are busy.
   youngMb: 16,
   operations: OPERATIONS,

@@ -2,12 +2,15 @@
  * Hints on their way home: every so often a stand-in looks whose home is back, and hands over what it keeps, a few at a time, so that
  * a home is not knocked over by all who stood in for it. One message is under way at a time.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { readEndpoint, readFields, readList } from '../shape.ts'
 import type { Hint, HintStore } from './hints.ts'
 import type { Answer, Body, House } from './house.ts'
 import { fitting, type Item, readItems, readPlaces } from './items.ts'
 import { serveKeepers } from './nodes-only.ts'
+import { situations } from './situations.ts'
 
 const PATIENCE_US = 1_000_000
 /** Items in one delivery, whatever the rate: a tenth of a second of it, within these bounds. */
@@ -119,7 +122,9 @@ export class HintDelivery {
   #wantedBy({ home, key }: Hint): readonly EndpointId[] {
     const { ring } = this.#house.membership
     const homes = ring.homes(ring.partitionOf(key))
-    return homes.includes(home) ? [home] : homes
+    if (homes.includes(home)) return [home]
+    reached(situations.hintRedirected)
+    return homes
   }
 
   #otherStandIn({ key }: Hint): EndpointId | undefined {
@@ -173,6 +178,7 @@ export class HintDelivery {
       this.#keepHere(hints, () => done(new Set()))
       return
     }
+    reached(situations.handoffStarted)
     house.count('handoffs')
     const body: Body =
       as === 'copy'
@@ -204,6 +210,7 @@ export class HintDelivery {
       this.#house.drop('bad-handoff')
       return
     }
+    reached(situations.hintAdopted)
     let last = 0
     const refused = hints.flatMap((hint, i) => {
       if (hint === null) return [i]

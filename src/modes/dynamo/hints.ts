@@ -2,11 +2,14 @@
  * Hints (§4.6): copies kept apart for homes that are away, on a stream of their own, found again after a restart, served to reads
  * meanwhile, and gone only when those they are for have confirmed them.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { HintDelivery } from './hint-delivery.ts'
 import type { Hints, House, StoredRecord } from './house.ts'
 import type { Thing } from './needed.ts'
 import type { Part } from './parts.ts'
+import { situations } from './situations.ts'
 import type { Copy } from './versions.ts'
 
 /** More are not kept: a node that stands in for too many refuses rather than drowns. */
@@ -61,6 +64,7 @@ export class HintStore implements Hints, Part {
   begin(): void {
     // On the disk one that was stored again comes after younger ones.
     for (const [home, hints] of this.#homes) this.#homes.set(home, new Map([...hints].sort(([, a], [, b]) => a.sinceMs - b.sinceMs)))
+    if (this.#size > 0) reached(situations.hintRecovered)
     this.#delivery.begin()
   }
 
@@ -70,6 +74,7 @@ export class HintStore implements Hints, Part {
 
   add(home: EndpointId, key: string, copy: Copy): { readonly kept: boolean; readonly position: number } {
     if (!this.#isOpen(home)) {
+      reached(situations.hintRefused)
       this.#house.count('hints-refused')
       return { kept: false, position: 0 }
     }
@@ -90,6 +95,7 @@ export class HintStore implements Hints, Part {
     const position = this.#house.store({ kind: 'hint', home, key, copy: merged, sinceMs: since })
     this.#put({ home, key, copy: merged, sinceMs: since, position })
     if (known === undefined) {
+      reached(situations.hintStored)
       this.#house.count('hints-kept')
       if (this.count(home) === 1) this.#house.emit('hints-kept', { home, key })
     }
@@ -126,7 +132,10 @@ export class HintStore implements Hints, Part {
 
   /** It was delivered. What was added to it meanwhile stays. */
   gone(hint: Hint): void {
-    if (this.#homes.get(hint.home)?.get(hint.key) !== hint) return
+    if (this.#homes.get(hint.home)?.get(hint.key) !== hint) {
+      reached(situations.hintChangedInHandoff)
+      return
+    }
     this.#delete(hint.home, hint.key)
     this.#house.store({ kind: 'hint-gone', home: hint.home, key: hint.key })
     this.#house.count('hints-delivered')

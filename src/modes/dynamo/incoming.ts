@@ -2,10 +2,13 @@
  * The partitions that have to come to this node: from everybody who kept them, one session after another. Until enough of them are merged
  * this node counts towards no read of such a partition (arrivals.ts), and until enough of them have the same map towards no strict write.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { type Arrival, type Arrivals, countsUpTo, hasMetOne, isWithNobody, missing } from './arrivals.ts'
 import type { House } from './house.ts'
 import type { PartitionNames } from './partition-names.ts'
+import { situations } from './situations.ts'
 import { Survey } from './survey.ts'
 import type { SessionGoal } from './sync-session.ts'
 import type { TransferSessions } from './transfer-sessions.ts'
@@ -213,7 +216,9 @@ export class Incoming {
     for (const node of missing(arrival)) {
       // One that lost its disk after it left answers, but never by the map of the ring.
       const isOfUse = this.#answers(node) && this.#survey.isOver(node, name)
-      if (!isOfUse && !membership.ring.members.includes(node)) this.#merged(name, node, 0)
+      if (isOfUse || membership.ring.members.includes(node)) continue
+      reached(situations.sourceGivenUp)
+      this.#merged(name, node, 0)
     }
   }
 
@@ -241,14 +246,17 @@ export class Incoming {
     const unasked = membership.ring.homes(partition).filter((home) => home !== id && !arrival.sources.includes(home))
     const isSure = arrival.sources.every((node) => askedTwice.has(node) || !membership.ring.members.includes(node))
     if (unasked.length > 0) this.#arriving.set(name, { ...arrival, sources: [...arrival.sources, ...unasked] })
-    else if (isSure && this.#isLate(name)) this.#arrived(name)
-    else return
+    else if (isSure && this.#isLate(name)) {
+      reached(situations.noSourceWhole)
+      this.#arrived(name)
+    } else return
     this.#persistSoon()
   }
 
   #arrived(name: string): void {
     this.#arriving.delete(name)
     this.#searches.delete(name)
+    reached(situations.partitionArrived)
     this.#house.count('partitions-arrived')
   }
 

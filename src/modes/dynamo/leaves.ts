@@ -2,8 +2,10 @@
  * A node leaves by itself: it records that, hands over what it keeps, and is done when nobody needs it any more. It goes on with that
  * whether or not somebody still waits for the answer, and after a restart too.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
 import { byNumber, isNode } from '../../machine/ids.ts'
+import { reached } from '../../machine/situations.ts'
 import type { Departure } from '../mode.ts'
 import type { Gossip } from './gossip.ts'
 import type { Answer, House } from './house.ts'
@@ -11,6 +13,7 @@ import { joinedAt } from './map-history.ts'
 import type { NodeMap } from './membership.ts'
 import { refuse, refuseGone } from './refusal.ts'
 import { lastToLeave } from './ring/history.ts'
+import { situations } from './situations.ts'
 
 /** How often a leaver looks whether it has handed everything over. */
 const LOOK_US = 50_000
@@ -37,7 +40,10 @@ export class Leaves {
     this.#house = house
     this.#map = map
     this.#gossip = gossip
-    map.onBegin(() => this.#follow())
+    map.onBegin(() => {
+      if (this.#hasLeft) reached(situations.leaveResumed)
+      this.#follow()
+    })
     map.onChange(() => this.#follow())
   }
 
@@ -70,6 +76,7 @@ export class Leaves {
       refuse(answer, 'the map is full')
       return
     }
+    reached(situations.leaveRecorded)
     this.#gossip.spread()
     if (isNode(from)) this.#tellOther(answer)
     else this.#wait(answer)

@@ -2,7 +2,9 @@
  * This node's map (§4.8.1): a history that grows by explicit joins and leaves and by what others know, never because somebody is
  * silent. Each change is a record before anyone hears of it.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { Departure } from '../mode.ts'
 import { Gossip } from './gossip.ts'
 import type { House, MapListener, Membership, StoredRecord } from './house.ts'
@@ -13,6 +15,7 @@ import type { Part } from './parts.ts'
 import { buildRing, type WholeRing } from './ring/build.ts'
 import { digestOf, isOneStep, membersOf, removedFrom } from './ring/history.ts'
 import type { Change } from './ring/ring.ts'
+import { situations } from './situations.ts'
 
 /** Keys have moved on long before so many changes follow. */
 const EARLIER_MAPS = 4
@@ -156,6 +159,7 @@ export class NodeMap implements Membership, Part {
     if (all.length >= MOST_CHANGES) return null
     this.#become(all)
     this.joining = true
+    reached(situations.joinRecorded)
     return this.change('join', this.#house.id)
   }
 
@@ -168,6 +172,7 @@ export class NodeMap implements Membership, Part {
     const before = this.ring
     const removals = this.#removals
     const skipped = !isOneStep(this.#history, history) && this.#history.some(({ node }) => node === this.#house.id)
+    if (skipped) reached(situations.mapSkipped)
     this.#become(history)
     const now = this.ring
     this.#earlier = this.#removals > removals ? [] : [...this.#earlier, before].slice(-EARLIER_MAPS)

@@ -3,8 +3,11 @@
  * event 7 of an actor takes its second event 7 for old. So each life has a name of its own, and a life that forgot a copy it had
  * minted on goes on under the next name.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { DynamoOptions } from './settings.ts'
+import { situations } from './situations.ts'
 import { mayBeCut } from './versions/capped.ts'
 import { has, same } from './versions/causality.ts'
 import type { Copy, Dot } from './versions.ts'
@@ -38,6 +41,7 @@ export class Minting {
     const last = this.#last.get(key)
     if (last !== undefined && this.#covers(base, last)) return last.actor
     if (last !== undefined) {
+      reached(situations.actorRenamed)
       this.#last.delete(key)
       this.#generation++
     }

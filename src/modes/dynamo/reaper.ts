@@ -2,12 +2,15 @@
  * Tombstones go when nobody can bring back what they cover (§2.5 of every store that deletes): old enough, the same at every home, and
  * nothing of the key with anybody else, hints included. One home asks all, then tells all; it drops its own last.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { readKey, readList, readOneOf, readPair, readText } from '../shape.ts'
 import { longestPursuitUs } from './coordinator/pursue.ts'
 import type { Answer, Body, House } from './house.ts'
 import { serveNodes } from './nodes-only.ts'
 import type { Part } from './parts.ts'
+import { situations } from './situations.ts'
 import { isDeleted, isReapable } from './tombstones.ts'
 
 /** Keys looked at in one turn, and reaped together. */
@@ -118,6 +121,7 @@ export class Reaper implements Part {
       const watched = this.#watched.get(key)
       if (watched !== undefined) watched.notBeforeUs = this.#house.nowUs + options.graceUs * TURN
     }
+    reached(situations.reapStarted)
     const said = new Map<EndpointId, readonly Word[]>()
     let open = peers.length
     if (open === 0) this.#house.after(0, () => this.#judge(due, said, ring.digest, then))
@@ -134,6 +138,7 @@ export class Reaper implements Part {
     const { membership, hints } = this.#house
     const { ring, peers } = membership
     if (ring.digest !== map || said.size < peers.length) {
+      reached(situations.reapPostponed)
       this.#underWay = false
       return
     }
@@ -148,6 +153,7 @@ export class Reaper implements Part {
       if (lacking.length > 0) for (const { peer } of lacking) this.#offer(peer, key)
       else going.push([key, digest])
     }
+    if (going.length < due.length) reached(situations.reapPostponed)
     this.#tellAll(going, then)
   }
 
@@ -227,6 +233,7 @@ export class Reaper implements Part {
   #forget(key: string): void {
     this.#watched.delete(key)
     this.#house.copies.reap(key)
+    reached(situations.tombstoneReaped)
     this.#house.count('reaped')
   }
 }

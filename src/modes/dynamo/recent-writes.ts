@@ -4,8 +4,10 @@
  */
 
 import { assert } from '../../machine/assert.ts'
+import { reached } from '../../machine/situations.ts'
 import { readKey, readList, readPair } from '../shape.ts'
 import { readVersion } from './shape.ts'
+import { situations } from './situations.ts'
 import { has, same } from './versions/causality.ts'
 import type { Copy, Version } from './versions.ts'
 
@@ -57,7 +59,9 @@ export class RecentWrites {
   withoutReplaced(key: string, copy: Copy): Copy {
     const { seen, versions } = copy
     const left = versions.filter((version) => !this.#isReplaced(key, version, copy))
-    return left.length === versions.length ? copy : { seen, versions: left }
+    if (left.length === versions.length) return copy
+    reached(situations.twinDropped)
+    return { seen, versions: left }
   }
 
   #isReplaced(key: string, version: Version, { seen, versions }: Copy): boolean {

@@ -3,13 +3,16 @@
  * differs exchanged, each message bounded and each copy confirmed durable. This side drives; the other only answers (sync-server.ts).
  * It ends once, in `equal` or in a failure, and then nothing of it is left.
  */
+
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import { readCount, readEndpoint, readList, readPair, readText } from '../shape.ts'
 import type { Body, House } from './house.ts'
 import { fitting, type Item, MOST_ITEMS, readItems, readPlaces } from './items.ts'
 import { type Children, MerkleComparison } from './merkle-compare.ts'
 import type { PartitionNames } from './partition-names.ts'
+import { situations } from './situations.ts'
 import { MOST_PATHS } from './sync-server.ts'
 import { isReapable } from './tombstones.ts'
 import type { Copy } from './versions.ts'
@@ -153,6 +156,7 @@ class Session {
       this.#house.after(HELD_BACK_US, () => this.#exchange(differ))
       return
     }
+    reached(situations.syncExchange)
     const batch = differ.slice(0, admitted)
     const keys = this.#goal.pull ? batch.filter(({ theirs }) => theirs !== null).map(({ key }) => key) : []
     this.#fetch(keys, () => {
@@ -242,6 +246,8 @@ class Session {
   }
 
   #fail(why: Extract<SessionEnd, { kind: 'failed' }>['why']): void {
+    if (why === 'restarted') reached(situations.syncPeerRestarted)
+    if (why === 'map') reached(situations.syncMapChanged)
     this.#house.count('sync-failed')
     this.#end({ kind: 'failed', why })
   }

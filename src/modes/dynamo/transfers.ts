@@ -3,7 +3,9 @@
  * Who is no home any more hands its copies to every current home, and drops them only when all of them have confirmed what it has: the
  * source deletes last.
  */
+
 import type { EndpointId } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import {
   type Arrival,
   type Arrivals,
@@ -24,6 +26,7 @@ import { serveNodes } from './nodes-only.ts'
 import { PartitionNames } from './partition-names.ts'
 import type { Part } from './parts.ts'
 import type { WholeRing } from './ring/build.ts'
+import { situations } from './situations.ts'
 import type { SessionGoal } from './sync-session.ts'
 import { TransferSessions } from './transfer-sessions.ts'
 
@@ -79,6 +82,7 @@ export class PartitionTransfers implements Transfers, Part {
     this.#incoming.lostDisk = lostDisk
     // What it has acknowledged is gone: until it has it again, its answers count towards no read. A map written since knows what came.
     if (lostDisk && !this.#hasMap && membership.ring.members.length > 0) {
+      reached(situations.refillStarted)
       this.#incoming.begin(arrivalsAfterLoss(id, membership.ring))
       membership.persist()
     }
@@ -241,6 +245,7 @@ export class PartitionTransfers implements Transfers, Part {
     const { membership, copies } = this.#house
     const keys = copies.keysIn(partition)
     for (const key of keys) copies.drop(key)
+    reached(situations.partitionHandedOver)
     this.#house.count('partitions-handed-over')
     this.#house.emit('handed-over', { partition: membership.ring.nameOf(partition), keys: keys.length })
   }

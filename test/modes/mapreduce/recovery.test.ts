@@ -149,3 +149,23 @@ test('a coordinator that founded a new group and restarted still lets the others
   expect(restarted.answer('q1', loss, false)).toBeNull()
   expect(waiting.hear('q0', restarted.answer('q1', loss, true) as Loss, 2)).toBe(true)
 })
+
+function runJob(settings: Readonly<Record<string, string>>, prepare: (scene: Scene) => void = () => undefined) {
+  const monitor = () => new TasksMonitor(['q0'], settings.backups !== 'off')
+  const scene = new Scene({ mode: jobs, seed: 1, bug: 'none', nodes: ['n1', 'n2', 'n3'], settings, monitor })
+  prepare(scene)
+  const { value, facts } = scene.ask('c1', 'job', 'count', 'usual', { options: { lines: 'aba abc cd', reducers: '1' } })
+  return { value, runs: facts?.runs, tookUs: scene.world.now() }
+}
+
+test('a map task runs again elsewhere if its output cannot be fetched, though the coordinator hears its worker', () => {
+  const result = runJob({ backups: 'off' }, (scene) => scene.cut(['n3'], ['n1', 'n2']))
+  expect(result).toMatchObject({ value: 'a 3, b 2, c 2, d 1', runs: 5 })
+})
+
+test('only a slow task gets a backup, and the job does not wait for the slow worker', () => {
+  expect(runJob({ work: '400ms,400ms,700ms' }).runs).toBe(4)
+  const { runs, tookUs } = runJob({ work: '20ms,20ms,10s' })
+  expect(runs).toBe(5)
+  expect(tookUs).toBeLessThan(SECOND)
+})

@@ -2,11 +2,14 @@
  * A request goes on to a node that may coordinate it. Two answers come back: that it was taken, within `forward-timeout`, and later
  * what became of it. So a coordinator that is gone costs little, and one that is slow is not taken for gone.
  */
+
 import type { EndpointId } from '../../../machine/contract.ts'
 import { isNode } from '../../../machine/ids.ts'
+import { reached } from '../../../machine/situations.ts'
 import { readFields, readList, readText } from '../../shape.ts'
 import type { ClientAnswer } from '../client-protocol.ts'
 import type { Body, House } from '../house.ts'
+import { situations } from '../situations.ts'
 import { pursue } from './pursue.ts'
 
 /** `declined`: not taken, so nothing happened. `silent`: nobody knows whether it was. */
@@ -58,6 +61,7 @@ export class Forwarding {
       if (this.#waiting.delete(token)) done(outcome)
     }
     this.#waiting.set(token, { to, done: finish })
+    reached(situations.requestForwarded)
     house.count('forwards')
     house.ask(to, { type: 'forward', token, path, request }, house.options.forwardUs, (answer) => {
       if (answer?.type === 'taken') this.#await(to, token, MOST_WAITS)

@@ -2,7 +2,9 @@
  * A read, coordinated here (§4.5): N are asked, R are waited for, all versions that none of the others replaced are the answer, and
  * what the read found stale is mended (§5).
  */
+
 import type { EndpointId } from '../../../machine/contract.ts'
+import { reached } from '../../../machine/situations.ts'
 import { readCount, readEndpoint, readFlag, readList, readNull } from '../../shape.ts'
 import type { ClientAnswer } from '../client-protocol.ts'
 import type { House } from '../house.ts'
@@ -10,6 +12,7 @@ import { FormerHomes, mapToTell, type OtherMap, readOtherMap } from '../other-ma
 import { MOST_SOURCES, type Read, type Reading, readHere } from '../replica.ts'
 import { readCopy } from '../shape.ts'
 import { distinct } from '../siblings.ts'
+import { situations } from '../situations.ts'
 import type { Copy } from '../versions.ts'
 import type { Plan, Target } from './plan.ts'
 import { MOST_SUBSTITUTES, pursue } from './pursue.ts'
@@ -103,6 +106,7 @@ class GetRun {
       this.#close()
       return
     }
+    reached(situations.readFromSource)
     this.#asked.add(source)
     this.#ask({ node: source, home: null }, slot, MOST_SUBSTITUTES, known)
   }
@@ -115,6 +119,7 @@ class GetRun {
       return
     }
     const target: Target = { node: next, home: silent.home ?? silent.node }
+    reached(situations.readSubstituted)
     this.#asked.add(next)
     this.#ask(target, target, substitutes + 1)
   }

@@ -2,7 +2,9 @@
  * A write, coordinated here (§4.5): the event is minted on this node's own copy, the whole copy goes to all N, and the client hears of
  * it when W have it. Whoever falls silent meanwhile gets a stand-in (§4.6).
  */
+
 import type { EndpointId } from '../../../machine/contract.ts'
+import { reached } from '../../../machine/situations.ts'
 import { readCount } from '../../shape.ts'
 import type { ClientAnswer } from '../client-protocol.ts'
 import type { House } from '../house.ts'
@@ -10,6 +12,7 @@ import { bytesOf, MOST_COPY_BYTES, sizeOf } from '../items.ts'
 import { FormerHomes, mapToTell, readOtherMap } from '../other-map.ts'
 import { copyHere, countsInWrites, keep, type Replicate } from '../replica.ts'
 import { siblingsOf } from '../siblings.ts'
+import { situations } from '../situations.ts'
 import { shown } from '../text.ts'
 import { has, lastOf } from '../versions/causality.ts'
 import type { Causality, Copy, Version } from '../versions.ts'
@@ -44,6 +47,7 @@ export function coordinatePut(house: House, request: Put, plan: Plan, done: (ans
   const replaced = replacedSince(house, key, op, known)
   const write = { context, value, op, actor, wallMs: house.wallMs }
   if (replaced !== null) {
+    reached(situations.replacedWriteRepeated)
     // A late repetition of a write that was replaced since: minted again it would bring back what others overwrote on purpose.
     const { context: holds } = house.versioning.write({ ...known, versions: [...known.versions, replaced] }, write)
     new PutRun(house, request, plan, known, holds, done).begin()
@@ -162,6 +166,7 @@ class PutRun {
       this.#lost()
       return
     }
+    reached(situations.writeSubstituted)
     this.#send({ node: next, home: silent.home ?? silent.node }, durable, substitutes + 1)
   }
 

@@ -1,7 +1,10 @@
 /** Read repair (§5): whoever answered a read with less than all answers together know is sent the rest. */
+
 import type { EndpointId } from '../../../machine/contract.ts'
+import { reached } from '../../../machine/situations.ts'
 import type { House } from '../house.ts'
 import { keep, type Replicate } from '../replica.ts'
+import { situations } from '../situations.ts'
 import type { Copy } from '../versions.ts'
 import type { Target } from './plan.ts'
 import { pursue } from './pursue.ts'
@@ -46,6 +49,7 @@ export class RepairRun {
       done(holders)
       return
     }
+    reached(situations.blockingRepair)
     this.#house.count('blocking-repairs')
     let open = lacking.length
     let told = false
@@ -77,6 +81,7 @@ export class RepairRun {
 
   #send(target: Target, done: (holds: boolean) => void): void {
     this.#sent.add(target.node)
+    reached(situations.readRepair)
     this.#house.count('read-repairs')
     if (target.node === this.#house.id) {
       const kept = keep(this.#house, this.#key, this.#copy, target.home, 'read-repair', false)

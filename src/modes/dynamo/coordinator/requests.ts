@@ -1,7 +1,10 @@
 /** Where requests come in: looked at, then coordinated here or passed on to somebody who may (§4.5). */
+
 import type { EndpointId } from '../../../machine/contract.ts'
+import { reached } from '../../../machine/situations.ts'
 import type { ClientAnswer, RefusalCode } from '../client-protocol.ts'
 import type { Body, House } from '../house.ts'
+import { situations } from '../situations.ts'
 import { Forwarding, MOST_HOPS, type Outcome } from './forward.ts'
 import { coordinateGet } from './get.ts'
 import { type Plan, planFor, type Target } from './plan.ts'
@@ -32,8 +35,10 @@ export function serveRequests(house: House): void {
   for (const type of ['put', 'get']) {
     house.serve(type, (_from, body, answer) => {
       // What a former life refused for certain must not be done by a second copy that comes now (lives.ts).
-      if (typeof body.life === 'number' && body.life !== house.life) answer({ type: 'other-life', life: house.life })
-      else requests.enter(body, [], (outcome) => answer({ ...outcome }))
+      if (typeof body.life === 'number' && body.life !== house.life) {
+        reached(situations.otherIncarnation)
+        answer({ type: 'other-life', life: house.life })
+      } else requests.enter(body, [], (outcome) => answer({ ...outcome }))
     })
   }
 }
@@ -105,6 +110,7 @@ class Requests {
         done(passage.maybe && 'maybe' in outcome ? { ...outcome, maybe: true } : outcome)
         return
       }
+      reached(situations.forwardUnanswered)
       tried.add(to)
       this.#route(passage)
     })
@@ -118,6 +124,7 @@ class Requests {
       done(this.#unmet(passage, planFor(house, request.key, tried), []))
       return
     }
+    reached(situations.lastResort)
     const plan = planFor(house, request.key, tried)
     const unmet = this.#tooFew(passage, plan)
     if (unmet !== null) done(unmet)
