@@ -62,8 +62,8 @@ describe.skipIf(skipped)(`splitbrain replay on a real terminal${skipped ? ' (ski
     type('q')
     await sees(/left 0/)
     expect(settings('after')).toBe(settings('before'))
-    // The terminal breaks the line where it must, blanks included.
-    const said = text().replace(/\s/g, '')
+    // A long command is continued on the next line, behind a backslash.
+    const said = text().replace(/[\s\\]/g, '')
     expect(said).toMatch(/leftat\d\.\dsof2\.5s;againfromthere:node\S+splitbrain\.jsreplayr1--at\d\.\d{3}s/)
     expect(bytes().slice(painted)).not.toMatch(/\x1b\[[23]J/)
   })
