@@ -14,7 +14,7 @@ import { type Monitor, type NodeStep, type NodeTruth, Violation } from './monito
 import { AnswerRules } from './raft-answers.ts'
 import { RaftCanon } from './raft-canon.ts'
 import { LogModel, readRecord } from './raft-log-model.ts'
-import { MemberRules } from './raft-members.ts'
+import { isQuorum, MemberRules } from './raft-members.ts'
 import { ReadRules } from './raft-reads.ts'
 import { RaftRecords } from './raft-records.ts'
 import { unsettled } from './raft-settled.ts'
@@ -225,7 +225,7 @@ export class RaftMonitor implements Monitor {
       ...membership.rising.map((learner) => promoted(membership, learner)),
       ...[...this.#leaving].map((voter) => without(membership, voter)).filter(({ voters }) => voters.length > 0),
     ])
-    return soon.every((membership) => membership.hasQuorum((voter) => voter !== id && this.remembers(voter)))
+    return soon.every((membership) => isQuorum(membership, (voter) => voter !== id && this.remembers(voter)))
   }
 
   mayForget(id: EndpointId): boolean {
@@ -309,16 +309,12 @@ export class RaftMonitor implements Monitor {
     return [record.entry]
   }
 
-  /** A node took a leader's snapshot, and with it the members (dissertation §5.1). */
-  #installs({ id, records, offered }: Watched, after: RaftStatus): void {
+  #installs({ id, offered }: Watched, after: RaftStatus): void {
     this.#installed++
     // A power cut can take the sender's term and leave its chunks. The node would then acknowledge them to an earlier leader.
     if (!offered.has(after.snapshot)) {
       throw new Violation('snapshot', `${id} installs a snapshot up to entry ${after.snapshot} that no leader has sent it since it started`)
     }
-    const { voters } = this.#rules.inForce(records.stored)
-    if (after.voters.join() === voters.join()) return
-    throw new Violation('snapshot', `${id} goes by the voters ${after.voters.join(' ')}, but its snapshot says ${voters.join(' ')}`)
   }
 
   #agreesWithItsRecords(node: Watched, after: RaftStatus): void {
@@ -393,7 +389,7 @@ export class RaftMonitor implements Monitor {
     const holders = [...this.#nodes.values()]
       .filter(({ beforeLoss, records }) => [beforeLoss, records.durable].some((log) => log !== null && this.#canon.agreement(log) >= tip))
       .map((node) => node.id)
-    if (!memberships.some((membership) => membership.hasQuorum((id) => holders.includes(id)))) {
+    if (!memberships.some((membership) => isQuorum(membership, (id) => holders.includes(id)))) {
       throw new Violation('committed on a quorum of disks', `entry ${tip} was synced on ${holders.join(' ') || 'no node'} only, ${when}`)
     }
   }

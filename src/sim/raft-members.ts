@@ -71,12 +71,18 @@ export class MemberRules {
   }
 }
 
+/** Counted here and not by `Membership`, so that a wrong majority in the servers is not also the monitor's. */
+export function isQuorum({ voters, outgoing }: Membership, holds: (id: EndpointId) => boolean): boolean {
+  const isMajority = (ids: readonly EndpointId[]): boolean => 2 * ids.filter(holds).length > ids.length
+  return isMajority(voters) && (outgoing.length === 0 || isMajority(outgoing))
+}
+
 /** A majority of the one that has nobody in common with a majority of the other. */
 function missedMajority(one: Membership, other: Membership): readonly EndpointId[] | null {
   const ids = [...new Set([...one.ids, ...other.ids])]
   for (let set = 0; set < 2 ** ids.length; set++) {
     const some = ids.filter((_, i) => (set & (1 << i)) !== 0)
-    if (one.hasQuorum((id) => some.includes(id)) && other.hasQuorum((id) => !some.includes(id))) return some
+    if (isQuorum(one, (id) => some.includes(id)) && isQuorum(other, (id) => !some.includes(id))) return some
   }
   return null
 }

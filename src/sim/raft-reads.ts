@@ -5,6 +5,7 @@
 import type { EndpointId } from '../machine/contract.ts'
 import { Violation } from './monitor.ts'
 import type { RaftCanon } from './raft-canon.ts'
+import { isQuorum } from './raft-members.ts'
 import { ledThroughout, type RaftStep } from './raft-step.ts'
 
 /** The cluster when the first copy of a read arrived. */
@@ -103,7 +104,7 @@ export class ReadRules {
     if (lease !== null && lease.offeredTo !== null)
       throw new Violation('lease', `${reads}, after it offered the lead to ${lease.offeredTo}`)
     const isBound = (voter: EndpointId): boolean => voter === id || nowUs < (lease?.promises.get(voter) ?? 0)
-    if (memberships.some((membership) => membership.hasQuorum(isBound))) return
+    if (memberships.some((membership) => isQuorum(membership, isBound))) return
     throw new Violation('lease', `${reads}, without running promises of a majority`)
   }
 }

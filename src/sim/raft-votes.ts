@@ -2,6 +2,7 @@
 import type { EndpointId } from '../machine/contract.ts'
 import type { RaftMessage } from '../modes/raft/messages.ts'
 import { Violation } from './monitor.ts'
+import { isQuorum } from './raft-members.ts'
 import type { RaftStep } from './raft-step.ts'
 
 /** Messages whose term every receiver must adopt. A request for votes may be ignored while a leader is heard. */
@@ -68,7 +69,7 @@ export class VoteRules {
 
   #wins({ id, memberships }: RaftStep, term: number): void {
     const voters = [id, ...(this.#grants.get(term) ?? [])]
-    if (memberships.some((membership) => membership.hasQuorum((voter) => voters.includes(voter)))) return
+    if (memberships.some((membership) => isQuorum(membership, (voter) => voters.includes(voter)))) return
     throw new Violation('election safety', `${id} leads term ${term} by the votes of ${voters.join(' ')}, which are no majority`)
   }
 }
