@@ -131,7 +131,7 @@ export class Nemesis {
       if (node.state === 'asleep') arena.wake(node)
       this.#restart(node)
     }
-    for (const { name } of arena.liveSettings) this.#setBack(name, this.#nodes)
+    for (const { name } of arena.liveSettings) this.#setBack(name, [...this.#nodes, ...arena.helpers])
   }
 
   #next(): void {

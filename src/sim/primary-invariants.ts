@@ -1,5 +1,5 @@
 /** What must hold at every moment in primary mode, judged from outside: by what the servers and the monitor say after each step. */
-import type { EndpointId, InspectQuery } from '../machine/contract.ts'
+import type { EndpointId, Input, InspectQuery } from '../machine/contract.ts'
 import type { MonitorStatus } from '../modes/primary/appointing.ts'
 import type { ServerStatus } from '../modes/primary/inspect.ts'
 import { MONITOR } from '../modes/primary/monitor-ids.ts'
@@ -16,8 +16,17 @@ export class PrimaryMonitor implements Monitor {
   readonly #stores = new Map<string, string>()
   readonly #statuses = new Map<EndpointId, ServerStatus>()
   #copies = 0
-  /** The last entry for which any client was told that its write is done. */
+  /** By epoch: the role map, as text. */
+  readonly #maps = new Map<number, string>()
+  /** By server: the highest entry that it ever had on its disk. */
+  readonly #everDurable = new Map<EndpointId, number>()
+  /** By server: what it must still have after a crash. Not set from the arrival of a snapshot on, which replaces the log, until the next start. */
+  readonly #mustRecover = new Map<EndpointId, number>()
+  /** The last entry for which any client was told that its write is done, and the epoch in which it was written. */
   #answered = 0
+  #answeredEpoch = 0
+  /** The newest epoch that any server knows. */
+  #newestKnown = 0
   /** The newest epoch in which a server answers as the primary. */
   #newest = 0
 
@@ -26,7 +35,10 @@ export class PrimaryMonitor implements Monitor {
   /** They have lost their disks. */
   readonly #wiped = new Set<EndpointId>()
 
-  constructor(servers: readonly EndpointId[], monitors: readonly EndpointId[] = [MONITOR]) {
+  readonly #isSync: boolean
+
+  constructor(servers: readonly EndpointId[], monitors: readonly EndpointId[] = [MONITOR], isSync = true) {
+    this.#isSync = isSync
     this.#servers = servers
     this.#monitors = monitors
   }
@@ -39,26 +51,45 @@ export class PrimaryMonitor implements Monitor {
     return { primaries: this.#primaries.size, copies: this.#copies }
   }
 
-  stepped({ node, output, status }: NodeStep): void {
+  stepped({ node, input, output, status }: NodeStep): void {
     const now = readStatus(status)
     if (now === null) return
     const before = this.#statuses.get(node)
     this.#statuses.set(node, now)
-    if (output.events.some(({ type }) => type === 'discarded')) this.#copies++
-    if (before !== undefined && before.life === now.life && now.epoch < before.epoch)
-      throw new Violation('monotonic epoch', `${node} went from epoch ${before.epoch} to ${now.epoch}`)
-    if (now.role === 'primary') this.#leads(node, now.epoch)
-    if (now.serves && (before === undefined || !before.serves || before.epoch < now.epoch)) this.#takesOver(node, now)
-    this.#answered = Math.max(this.#answered, now.answered)
-    if (now.leaseMs !== null && now.reads > (before?.reads ?? 0) && now.epoch < this.#newest)
-      throw new Violation('lease', `${node} answers a read in epoch ${now.epoch}, and epoch ${this.#newest} has another primary`)
+    const discards = output.events.some(({ type }) => type === 'discarded')
+    if (discards) this.#copies++
+    if (now.epoch !== before?.epoch) this.#learnsMap(node, now, before)
+    if (now.serves) this.#serves(node, now, before)
+    this.#keepsLog(node, now, before, input.inputs.some(isSnapshotChunk))
+    if (before !== undefined && now.last < before.last && !discards)
+      throw new Violation('log only grows', `the log of ${node} went from ${before.last} entries to ${now.last}, and it discarded none`)
+    if (now.settled > (before?.settled ?? 0)) this.#settles(node, now)
+    if (now.answered > this.#answered) {
+      if (now.role === 'primary' && now.answered > now.settled)
+        throw new Violation('replicated before answered', `${node} answered entry ${now.answered}, and ${now.settled} are settled`)
+      this.#answered = now.answered
+      this.#answeredEpoch = epochAt(now, now.answered) ?? this.#answeredEpoch
+    }
     this.#isOneLog(node, now)
     if (now.discardedAnswered > 0)
       throw new Violation('nothing answered is given up', `${node} gave up ${now.discardedAnswered} entries that it had answered`)
   }
 
+  /** Once a decision of the monitor is stored, every server that it would let take over has every acknowledged write. */
+  helperStepped({ node, input }: NodeStep): void {
+    if (!this.#isSync || !input.inputs.some(({ kind }) => kind === 'stored')) return
+    const said = readMonitor(this.#look(node, { what: 'status' }))
+    if (said === null || !said.isSafe || said.epoch < this.#newestKnown) return
+    for (const id of said.whole) {
+      const status = this.#statuses.get(id)
+      if (status !== undefined && !status.lost && !this.#hasAnswered(status))
+        throw new Violation('candidates are whole', `${node} would let ${id} take over, which lacks the answered entry ${this.#answered}`)
+    }
+  }
+
   wiped(node: EndpointId): void {
     this.#wiped.add(node)
+    this.#mustRecover.delete(node)
   }
 
   /**
@@ -67,6 +98,7 @@ export class PrimaryMonitor implements Monitor {
    * that crashes forgets what it has not kept safe yet.
    */
   mayLose(node: EndpointId): boolean {
+    if (this.#monitors.includes(node)) return true
     const newest = Math.max(0, ...[...this.#statuses.values()].map(({ role, last }) => (role === 'primary' ? last : 0)))
     const keepsUp = (other: EndpointId): boolean => (this.#statuses.get(other)?.last ?? -1) >= newest
     const { whole = [], quiet = [], isSafe = false } = this.#decides() ?? {}
@@ -82,20 +114,53 @@ export class PrimaryMonitor implements Monitor {
     return said.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)[0]
   }
 
-  #leads(node: EndpointId, epoch: number): void {
-    const first = this.#primaries.get(epoch) ?? node
-    this.#primaries.set(epoch, first)
-    if (first !== node) throw new Violation('one primary an epoch', `${first} and ${node} are both the primary of epoch ${epoch}`)
+  /** An epoch has one role map, also across a monitor that lost its disk. */
+  #learnsMap(node: EndpointId, { epoch, map, role }: ServerStatus, before: ServerStatus | undefined): void {
+    if (before !== undefined && epoch < before.epoch)
+      throw new Violation('monotonic epoch', `${node} went from epoch ${before.epoch} to ${epoch}`)
+    this.#newestKnown = Math.max(this.#newestKnown, epoch)
+    if (role === 'primary') this.#primaries.set(epoch, node)
+    const text = `${map.primary ?? 'nobody'} with ${map.backups.join(' ') || 'no backup'}`
+    const first = this.#maps.get(epoch) ?? text
+    this.#maps.set(epoch, first)
+    if (first !== text) throw new Violation('one primary an epoch', `epoch ${epoch} has two role maps: ${first}, and ${text}`)
   }
 
-  /** Whoever serves has every write that a client was told is done. */
-  #takesOver(node: EndpointId, { epoch, last }: ServerStatus): void {
+  /** Whoever serves has every write that a client was told is done, and no lease runs beside a later primary. */
+  #serves(node: EndpointId, now: ServerStatus, before: ServerStatus | undefined): void {
+    const { epoch, last, leaseMs, map, life } = now
     this.#newest = Math.max(this.#newest, epoch)
-    if (epoch === this.#newest && last < this.#answered)
+    if (now.lost || map.primary !== node || map.life !== life)
+      throw new Violation('appointed incarnation', `${node} serves in incarnation ${life}, which the map of epoch ${epoch} does not name`)
+    if (leaseMs !== null && epoch < this.#newest)
+      throw new Violation('lease', `${node} serves under a lease in epoch ${epoch}, and epoch ${this.#newest} has another primary`)
+    if (epoch === this.#newest && (before?.serves !== true || before.epoch < epoch) && !this.#hasAnswered(now))
       throw new Violation(
         'the primary is whole',
-        `${node} is the primary of epoch ${epoch} with ${last} entries, of ${this.#answered} that were answered`,
+        `${node} is the primary of epoch ${epoch} with ${last} entries, and lacks the answered entry ${this.#answered} of epoch ${this.#answeredEpoch}`,
       )
+  }
+
+  #hasAnswered(status: ServerStatus): boolean {
+    if (status.last < this.#answered || status.lastEpoch < this.#answeredEpoch) return false
+    return (epochAt(status, this.#answered) ?? this.#answeredEpoch) === this.#answeredEpoch
+  }
+
+  /** Under replication=sync an entry is settled only once the primary and all its backups have synced it. */
+  #settles(node: EndpointId, { settled, map }: ServerStatus): void {
+    const late = this.#isSync ? [node, ...map.backups].find((id) => (this.#everDurable.get(id) ?? 0) < settled) : undefined
+    if (late !== undefined)
+      throw new Violation('replicated before answered', `${node} takes entry ${settled} as settled, which ${late} has never synced`)
+  }
+
+  /** What a server reported as synced is there after a crash. */
+  #keepsLog(node: EndpointId, { last, durable }: ServerStatus, before: ServerStatus | undefined, getsSnapshot: boolean): void {
+    this.#everDurable.set(node, Math.max(durable, this.#everDurable.get(node) ?? 0))
+    const needed = this.#mustRecover.get(node)
+    if (getsSnapshot) this.#mustRecover.delete(node)
+    else if (before === undefined && last < (needed ?? 0))
+      throw new Violation('synced entries survive', `${node} had synced ${needed} entries, and restarts with ${last}`)
+    else if (before === undefined || needed !== undefined) this.#mustRecover.set(node, durable)
   }
 
   remembers(node: EndpointId): boolean {
@@ -138,4 +203,18 @@ export class PrimaryMonitor implements Monitor {
     const other = statuses.find(([, status]) => status?.digest !== primary.digest)
     return other === undefined ? null : `${other[0]} has another log than the primary`
   }
+}
+
+function isSnapshotChunk(input: Input): boolean {
+  return input.kind === 'message' && (input.message as { readonly type?: unknown } | null)?.type === 'state'
+}
+
+/** Null for an entry that is not among the newest, of which alone a status has the epochs. */
+function epochAt({ tail, last }: ServerStatus, index: number): number | null {
+  let first = last + 1
+  for (const [epoch, count] of tail.toReversed()) {
+    first -= count
+    if (index >= first) return epoch
+  }
+  return null
 }

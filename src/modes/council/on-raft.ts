@@ -16,6 +16,7 @@ import {
   type Output,
   type StepInput,
 } from '../../machine/contract.ts'
+import { reached } from '../../machine/situations.ts'
 import type { NodeReply } from '../led/messages.ts'
 import type { HelperRoleOptions } from '../mode.ts'
 import { RaftClient } from '../raft/client.ts'
@@ -25,6 +26,7 @@ import { presets } from '../raft/settings.ts'
 import type { LostSeat } from './dead-end.ts'
 import type { Decider, Keeper, MakeDecider } from './decider.ts'
 import { Founding, readLoss } from './founding.ts'
+import { situations } from './situations.ts'
 
 /** What they say to each other: Raft's own messages, for the node or the client inside. */
 interface Inner extends Message {
@@ -215,6 +217,7 @@ export class OnRaft implements Machine, Keeper {
   }
 
   #stop(): void {
+    if (this.#held.length > 0) reached(situations.deposed)
     this.#term = null
     this.#held.length = 0
     this.#ahead.length = 0
@@ -252,6 +255,7 @@ export class OnRaft implements Machine, Keeper {
     if (this.#term === null) {
       this.#kept = result.value ?? null
       this.#term = term
+      if (this.#kept !== null) reached(situations.tookOver)
       this.#decider.begin(this.#kept, this.#founding !== null && this.#lostDisk && this.#kept === null)
     }
     this.#ended = Math.max(this.#ended, operation.id)

@@ -2,6 +2,7 @@
 import { Alone } from '../council/alone.ts'
 import type { MakeDecider } from '../council/decider.ts'
 import { OnRaft } from '../council/on-raft.ts'
+import { situations as councilSituations } from '../council/situations.ts'
 import { operationsOf } from '../led/stores/operations.ts'
 import type { Mode } from '../mode.ts'
 import { Appointer } from './appointing.ts'
@@ -62,7 +63,7 @@ export const primary: Mode = {
   refuse,
   predict,
   deadEnd: (_, monitors) => deadEnd(monitors),
-  situations: Object.values(situations),
+  situations: [...Object.values(situations), ...Object.values(councilSituations)],
   settlesMs: (given) => {
     const { silenceUs, leaseUs } = readOptions(given)
     return (2 * silenceUs + (Number.isFinite(leaseUs) ? leaseUs : 0)) / 1_000

@@ -17,7 +17,7 @@ const REPLICA = 'n3'
 /** Two servers that may lead, and a replica that is only there to be read. */
 export class Readers extends Scene {
   constructor(seed: number, bug: string, settings: Readonly<Record<string, string>>) {
-    const monitor = (ids: readonly EndpointId[]): PrimaryMonitor => new PrimaryMonitor(ids)
+    const monitor = (ids: readonly EndpointId[]): PrimaryMonitor => new PrimaryMonitor(ids, undefined, false)
     super({ mode: primary, seed, bug, nodes: NODES, settings: { replicas: '1', ...settings }, monitor })
     this.ask('c5', 'put', 'k', 'first')
     this.until('the replica has it', () => this.status(REPLICA)?.last === this.status(this.lead())?.last)

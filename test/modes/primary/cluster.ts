@@ -2,7 +2,9 @@
 import type { EndpointId } from '../../../src/machine/contract.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
 import type { ServerStatus } from '../../../src/modes/primary/inspect.ts'
+import { monitorIds } from '../../../src/modes/primary/monitor-ids.ts'
 import { primary } from '../../../src/modes/primary/primary.ts'
+import { readOptions } from '../../../src/modes/primary/settings.ts'
 import { readStatus } from '../../../src/modes/primary/view.ts'
 import { type How, Scene } from '../../../src/sim/directed/scene.ts'
 import type { Endpoint } from '../../../src/sim/endpoint.ts'
@@ -18,7 +20,14 @@ interface Given {
 
 export class Cluster extends Scene {
   constructor({ nodes = 3, seed = 1, bug = 'none', settings = {} }: Given = {}) {
-    super({ mode: primary, seed, bug, nodes: nodeIds(nodes), settings, monitor: (ids) => new PrimaryMonitor(ids) })
+    super({
+      mode: primary,
+      seed,
+      bug,
+      nodes: nodeIds(nodes),
+      settings,
+      monitor: (ids) => new PrimaryMonitor(ids, monitorIds(settings), readOptions(settings).replication === 'sync'),
+    })
   }
 
   // -- clients

@@ -1,0 +1,269 @@
+/** Two servers, fed by hand: the rules of the lease and of acknowledgements one by one, and recovery from any point of their records. */
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import type { EndpointId, Input, Message, Output } from '../../../src/machine/contract.ts'
+import { seeded } from '../../../src/machine/random.ts'
+import { MS, SECOND } from '../../../src/machine/time.ts'
+import type { ServerStatus } from '../../../src/modes/primary/inspect.ts'
+import { PrimaryNode } from '../../../src/modes/primary/node.ts'
+import type { RoleMap } from '../../../src/modes/primary/role-map.ts'
+
+type Fields = Message & Readonly<Record<string, unknown>>
+type Settings = Readonly<Record<string, string>>
+
+class Server {
+  nowUs = SECOND
+  readonly records: Uint8Array[]
+  /** The records up to here are compacted. */
+  dropped = 0
+  /** While true, nothing is synced. */
+  isStalled = false
+  readonly outbox: { readonly to: EndpointId; readonly message: Fields }[] = []
+  readonly #node: PrimaryNode
+  #synced: number
+  #gated: Output['sendAfter'] = []
+
+  constructor(id: EndpointId, settings: Settings = {}, log: readonly Uint8Array[] = [], incarnation = 1, lostDisk = false) {
+    this.records = [...log]
+    this.#synced = log.length
+    this.#node = new PrimaryNode({ id, members: ['n1', 'n2'], settings, bug: 'none', random: seeded(id) })
+    this.step({ kind: 'start', log, bulk: [], lostDisk, incarnation })
+  }
+
+  step(input: Input): void {
+    const { send, sendAfter, store, compact } = this.#node.step({ nowUs: this.nowUs, wallMs: 0, inputs: [input] })
+    this.records.push(...store.map(({ bytes }) => bytes))
+    this.dropped = Math.max(this.dropped, ...compact.map(({ upTo }) => upTo))
+    this.#gated.push(...sendAfter)
+    this.outbox.push(...(send as typeof this.outbox))
+    if (!this.isStalled) this.sync()
+  }
+
+  sync(): void {
+    if (this.#synced === this.records.length) return
+    this.#synced = this.records.length
+    for (const { to, message } of this.#gated.splice(0)) this.outbox.push({ to, message: { ...message } })
+    this.step({ kind: 'stored', stream: 'log', upTo: this.#synced })
+  }
+
+  hear(from: EndpointId, message: Fields): void {
+    this.step({ kind: 'message', from, message })
+  }
+
+  /** The monitor's answer to a ping that is sent now. */
+  answerPing(map: RoleMap, more: Readonly<Record<string, unknown>> = {}): void {
+    this.hear('v0', { type: 'map', map, confirms: true, leaseUs: SECOND, sentUs: this.nowUs, life: this.status.life, ...more })
+  }
+
+  passUs(us: number): void {
+    this.nowUs += us
+    this.step({ kind: 'tick' })
+  }
+
+  /** Removes what it sent there from the outbox. */
+  sentTo(id: EndpointId): readonly Fields[] {
+    const all = this.outbox.splice(0)
+    this.outbox.push(...all.filter(({ to }) => to !== id))
+    return all.filter(({ to }) => to === id).map(({ message }) => message)
+  }
+
+  get status(): ServerStatus {
+    return this.#node.inspect({ what: 'status' }) as ServerStatus
+  }
+}
+
+const ALONE: RoleMap = { epoch: 2, primary: 'n1', life: 1, backups: [], others: ['n2'] }
+const PAIRED: RoleMap = { ...ALONE, backups: ['n2'], others: [] }
+const OPEN = { type: 'open', request: 'r', attempt: 1 }
+const READ = { type: 'read', request: 'r', attempt: 1, key: 'k' }
+
+function exchange(n1: Server, n2: Server): void {
+  for (let sent = n1.sentTo('n2'); sent.length > 0; sent = n1.sentTo('n2')) {
+    for (const message of sent) n2.hear('n1', message)
+    for (const message of n2.sentTo('n1')) n1.hear('n2', message)
+  }
+}
+
+function pair(settings: Settings = {}): readonly [Server, Server] {
+  const [n1, n2] = [new Server('n1', settings), new Server('n2', settings)]
+  n1.answerPing(PAIRED)
+  exchange(n1, n2)
+  return [n1, n2]
+}
+
+describe('the lease', () => {
+  test('ends after 80 % of its length, counted from the ping', () => {
+    const n1 = new Server('n1')
+    n1.answerPing(ALONE, { sentUs: n1.nowUs - 300 * MS })
+    n1.passUs(500 * MS - 1)
+    expect(n1.status.serves).toBe(true)
+    n1.passUs(1)
+    expect(n1.status.serves).toBe(false)
+  })
+
+  test.each([
+    ['another incarnation', ALONE, { life: 2 }],
+    ['an earlier epoch', { ...ALONE, epoch: 1 }, {}],
+  ])('is not taken from an answer for %s', (_, map, more) => {
+    const n1 = new Server('n1')
+    n1.answerPing(ALONE, { leaseUs: 0 })
+    n1.answerPing(map, more)
+    expect(n1.status.serves).toBe(false)
+  })
+
+  test('does not outlast a step-down', () => {
+    const n1 = new Server('n1')
+    n1.answerPing(ALONE)
+    n1.answerPing({ ...ALONE, epoch: 3, primary: null }, { leaseUs: 0 })
+    n1.answerPing({ ...ALONE, epoch: 4 }, { leaseUs: 0 })
+    expect(n1.status.serves).toBe(false)
+  })
+
+  test('is checked again before an answer that had to wait', () => {
+    const [n1, n2] = pair()
+    n1.hear('c1', OPEN)
+    n1.nowUs += SECOND
+    exchange(n1, n2)
+    expect(n1.status.settled).toBe(1)
+    expect(n1.sentTo('c1')).toEqual([])
+  })
+})
+
+describe('without a lease', () => {
+  test('a new primary serves only once the monitor has confirmed it', () => {
+    const n1 = new Server('n1', { lease: 'off' })
+    n1.answerPing(ALONE, { confirms: false, leaseUs: 0 })
+    expect(n1.status.serves).toBe(false)
+    n1.answerPing(ALONE, { leaseUs: 0 })
+    expect(n1.status.serves).toBe(true)
+  })
+
+  test('a read waits for a round that began after it arrived', () => {
+    const [n1, n2] = pair({ lease: 'off' })
+    n1.passUs(100 * MS)
+    for (const message of n1.sentTo('n2')) n2.hear('n1', message)
+    n1.passUs(MS)
+    n1.hear('c1', READ)
+    for (const message of n2.sentTo('n1')) n1.hear('n2', message)
+    expect(n1.sentTo('c1')).toEqual([])
+    exchange(n1, n2)
+    expect(n1.sentTo('c1')).toMatchObject([{ type: 'reply' }])
+  })
+})
+
+describe('acknowledgements', () => {
+  test.each([0, 1])('a write, and a read behind it, wait for the disk of server %i', (slow) => {
+    const servers = pair()
+    const [n1, n2] = servers
+    const stalled = servers[slow] as Server
+    stalled.isStalled = true
+    n1.hear('c1', OPEN)
+    n1.hear('c1', READ)
+    exchange(n1, n2)
+    expect(n1.sentTo('c1')).toEqual([])
+    stalled.sync()
+    for (const message of n2.sentTo('n1')) n1.hear('n2', message)
+    expect(n1.sentTo('c1')).toMatchObject([{ type: 'reply' }, { type: 'reply' }])
+  })
+
+  test.each([
+    ['of an earlier epoch', { epoch: 1 }],
+    ['of an earlier incarnation', { life: 0 }],
+    ['of another entry with that number', { lastEpoch: 1 }],
+  ])('one %s does not count', (_, odd) => {
+    const [n1] = pair()
+    const ack = { type: 'shipped', epoch: 2, round: 1, last: 1, lastEpoch: 2, life: 1 }
+    n1.hear('c1', OPEN)
+    n1.hear('n2', { ...ack, ...odd })
+    expect(n1.status.settled).toBe(0)
+    n1.hear('n2', ack)
+    expect(n1.status.settled).toBe(1)
+  })
+
+  test('a backup is reported as whole only with everything from before the epoch', () => {
+    const [n1, n2] = pair()
+    const whole = (): unknown => {
+      n1.passUs(100 * MS)
+      return n1.sentTo('v0').at(-1)?.whole
+    }
+    n1.hear('c1', OPEN)
+    n1.answerPing({ ...PAIRED, epoch: 3 })
+    expect(whole()).toEqual([])
+    n1.passUs(100 * MS)
+    exchange(n1, n2)
+    expect(whole()).toEqual(['n2'])
+  })
+})
+
+describe('a restart', () => {
+  test('does not resume the role that the earlier incarnation had', () => {
+    const [n1] = pair()
+    const again = new Server('n1', {}, n1.records, 2)
+    again.answerPing({ ...PAIRED, epoch: 3 })
+    expect(again.status).toMatchObject({ epoch: 3, serves: false })
+  })
+
+  test('does not forget a lost disk before the monitor has taken the server out', () => {
+    const wiped = new Server('n2', {}, [], 2, true)
+    wiped.answerPing(PAIRED)
+    const again = new Server('n2', {}, wiped.records, 3, true)
+    expect(again.status.lost).toBe(true)
+    again.answerPing({ ...ALONE, epoch: 3 })
+    expect(new Server('n2', {}, again.records, 4, true).status.lost).toBe(false)
+  })
+
+  const write = fc.record({
+    session: fc.integer({ min: 1, max: 4 }),
+    f: fc.constantFrom('put', 'append', 'add'),
+    key: fc.constantFrom('a', 'b'),
+    value: fc.constantFrom('1', 'x', 'y'.repeat(7_000)),
+    isRepeated: fc.boolean(),
+  })
+  const commands = fc.array(fc.oneof({ weight: 5, arbitrary: write }, fc.constant('open' as const)), { minLength: 4, maxLength: 15 })
+  type Commands = typeof commands extends fc.Arbitrary<infer T> ? T : never
+
+  /** Makes the server the only primary, runs the commands, and returns what it answered. `serials` counts on. */
+  function run(server: Server, id: EndpointId, epoch: number, list: Commands, serials: number[]): unknown {
+    const { life } = server.status
+    server.answerPing({ epoch, primary: id, life, backups: [], others: [id === 'n1' ? 'n2' : 'n1'] })
+    for (const [i, command] of list.entries()) {
+      const asked = { request: `${epoch}.${i}`, attempt: 100 * epoch + i }
+      if (command === 'open') server.hear('c1', { type: 'open', ...asked })
+      else {
+        const { isRepeated, ...operation } = command
+        const serial = Math.max(1, (serials[command.session] ?? 0) + (isRepeated ? 0 : 1))
+        serials[command.session] = serial
+        server.hear('c1', { type: 'write', ...asked, life, serial, ...operation })
+      }
+    }
+    for (const key of ['a', 'b']) server.hear('c1', { ...READ, key })
+    return server.sentTo('c1').map(({ type, status, value, session, at }) => ({ type, status, value, session, at }))
+  }
+
+  test('from a snapshot, its own or one that replaced a diverged log, answers any later commands as the original does', () => {
+    const settings = { sessions: '3' }
+    const property = fc.property(commands, commands, commands, commands, fc.boolean(), (first, stray, second, later, isCompacted) => {
+      const [n1, n2] = [new Server('n1', settings), new Server('n2', settings)]
+      const serials: number[] = []
+      run(n2, 'n2', 1, ['open', ...stray], [])
+      run(n1, 'n1', 2, ['open', 'open', 'open', ...first], serials)
+      exchange(n1, n2)
+      expect(n2.status.discarded).toBeGreaterThan(0)
+      run(n1, 'n1', 3, second, serials)
+      for (let i = 0; i < 2; i++) {
+        n1.passUs(100 * MS)
+        exchange(n1, n2)
+      }
+      const restart = (id: EndpointId, { records, dropped }: Server): Server =>
+        new Server(id, settings, records.slice(isCompacted ? dropped : 0), 2)
+      const copies = [['n2', n2] as const, ['n1', restart('n1', n1)] as const, ['n2', restart('n2', n2)] as const]
+      const { epoch, last, lastEpoch, digest, sessionDigest } = n1.status
+      const answers = run(n1, 'n1', 4, later, [...serials])
+      for (const [id, copy] of copies) {
+        expect(copy.status).toMatchObject({ epoch, last, lastEpoch, digest, sessionDigest })
+        expect(run(copy, id, 4, later, [...serials])).toEqual(answers)
+      }
+    })
+    fc.assert(property, { seed: 1, numRuns: 30 })
+  })
+})
