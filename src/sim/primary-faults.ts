@@ -18,7 +18,7 @@ const STRAY_CLIENTS = ['c70', 'c71', 'c72', 'c73', 'c74', 'c75']
 const STRAY_KEY = 'r9'
 const POLL_US = 20 * MS
 
-/** The primary is cut off but still asked. Meanwhile the lease is shortened or turned off, and the deciding monitor restarts. */
+/** The primary is cut off but still asked. Meanwhile the lease is shortened or turned off for all others, and the deciding monitor restarts. */
 export const leaseShortened: Play = (script, settings) => {
   const { arena, random, after } = script
   const old = servingPrimary(arena)
@@ -30,7 +30,7 @@ export const leaseShortened: Play = (script, settings) => {
   after(3 * pingUs, () => {
     const rest = everyone(arena).filter((one) => one !== old)
     setLinks(arena, old, rest, 'cut')
-    set(arena, 'lease', short)
+    for (const one of rest) if (one.state === 'up') arena.set(one, 'lease', short)
     after(random.between(1, 2 * pingUs), () => bounce(script, decider(arena), random.chance(0.5)))
     after(longUs + silenceUs, () => {
       setLinks(arena, old, rest, 'join')

@@ -20,6 +20,8 @@ const ODD_LIVE = { 'keep-tail': ['1', '3', '5000'], ping: ['20ms', '50ms'] }
 const MAX_CHAOS_US = 20 * SECOND
 /** The share of seeds that have a given scripted fault. */
 const SCRIPT_SHARE = 0.35
+/** The share of seeds that have only scripted faults. Elsewhere a random crash often ends a script before its decisive moment. */
+const SCRIPTED_ONLY_SHARE = 0.3
 
 export const drawPrimaryTrial: DrawTrial = (mode, seed, changes) => {
   const random = seeded(`${seed}/primary`)
@@ -34,7 +36,8 @@ export const drawPrimaryTrial: DrawTrial = (mode, seed, changes) => {
     controller: random.pick(['one', 'one', 'raft']),
   }
   const more = [...HELPER_FAULTS, 'promote'].map((name) => [name, random.chance(0.6) ? random.between(1, 4) : 0] as const)
-  const faults: Record<string, number> = { ...drawFaults(random), ...Object.fromEntries(more) }
+  const isScriptedOnly = random.chance(SCRIPTED_ONLY_SHARE)
+  const faults: Record<string, number> = isScriptedOnly ? { settings: 1 } : { ...drawFaults(random), ...Object.fromEntries(more) }
   // Stray clients open sessions of their own, which would evict those of the others where few are kept.
   const hasRoom = settings.sessions === '4096'
   const plays = [
@@ -43,10 +46,10 @@ export const drawPrimaryTrial: DrawTrial = (mode, seed, changes) => {
     scripts.primaryLosesTail,
     scripts.backupFallsBehind,
     ...(hasRoom ? [scripts.deposedPrimaryIsAsked] : []),
-  ].filter(() => random.chance(SCRIPT_SHARE))
+  ].filter(() => random.chance(isScriptedOnly ? 2 * SCRIPT_SHARE : SCRIPT_SHARE))
   // Not both: a single wipe while three monitors are starting afresh could leave them without a majority for good.
   if (hasRoom && random.chance(0.5)) plays.push(scripts.monitorWipedAfterFailover)
-  else faults['helper-wipe'] = random.pick([0, 1, 2])
+  else if (!isScriptedOnly) faults['helper-wipe'] = random.pick([0, 1, 2])
   // A lease is right while clocks differ by a tenth; these differ by more.
   if (hasLease || plays.includes(scripts.leaseShortened)) faults.clock = 0
   const trial = draw(mode, seed, {

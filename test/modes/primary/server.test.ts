@@ -6,6 +6,7 @@ import { seeded } from '../../../src/machine/random.ts'
 import { MS, SECOND } from '../../../src/machine/time.ts'
 import type { ServerStatus } from '../../../src/modes/primary/inspect.ts'
 import { PrimaryNode } from '../../../src/modes/primary/node.ts'
+import { decodeRecord, encodeEntry } from '../../../src/modes/primary/record.ts'
 import type { RoleMap } from '../../../src/modes/primary/role-map.ts'
 
 type Fields = Message & Readonly<Record<string, unknown>>
@@ -192,6 +193,90 @@ describe('acknowledgements', () => {
     n1.passUs(100 * MS)
     exchange(n1, n2)
     expect(whole()).toEqual(['n2'])
+  })
+})
+
+describe('refusals', () => {
+  const WRITE = { type: 'write', request: 'w', attempt: 2, life: 1, session: 1, serial: 1, f: 'put', key: 'k', value: 'v' }
+
+  test('a write that was refused for certain stays refused when a copy of it arrives later', () => {
+    const n1 = new Server('n1')
+    n1.hear('c1', WRITE)
+    expect(n1.sentTo('c1')).toMatchObject([{ type: 'refusal', definite: true }])
+    n1.answerPing(ALONE)
+    n1.hear('c1', OPEN)
+    n1.hear('c1', WRITE)
+    expect(n1.status.last).toBe(1)
+  })
+
+  test('a write that is meant for another incarnation is not run', () => {
+    const n1 = new Server('n1', {}, [], 2)
+    n1.answerPing({ ...ALONE, life: 2 })
+    n1.hear('c1', OPEN)
+    n1.hear('c1', WRITE)
+    expect(n1.sentTo('c1').at(-1)).toMatchObject({ code: 'other-life' })
+  })
+
+  test('a deposed primary does not claim that a write in its log never happened', () => {
+    const [n1, n2] = pair()
+    n1.hear('c1', OPEN)
+    exchange(n1, n2)
+    n1.hear('c2', WRITE)
+    n1.answerPing({ ...PAIRED, epoch: 3, primary: null })
+    n1.hear('c2', WRITE)
+    expect(n1.sentTo('c2').map(({ definite }) => definite)).toEqual([false, false])
+  })
+})
+
+describe('a follower', () => {
+  /** n2 has one entry of epoch 1 that n1 lacks, and n1 is the primary of epoch 2 with one entry of its own. */
+  function diverged(): readonly [Server, Server] {
+    const [n1, n2] = [new Server('n1'), new Server('n2')]
+    n2.answerPing({ ...ALONE, epoch: 1, primary: 'n2', others: ['n1'] })
+    n2.hear('c1', OPEN)
+    n1.answerPing(ALONE)
+    n1.hear('c2', OPEN)
+    return [n1, n2]
+  }
+
+  test('appends nothing behind an entry that differs from that of the primary', () => {
+    const [, n2] = diverged()
+    const { bytes } = encodeEntry(2, 2, { kind: 'open', client: 'c1', request: 'r' })
+    n2.hear('n1', { type: 'ship', epoch: 2, round: 1, prevIndex: 1, prevEpoch: 2, entries: [bytes], map: ALONE })
+    expect(n2.status).toMatchObject({ epoch: 2, last: 1 })
+  })
+
+  test('keeps its old records until the snapshot that replaces them is synced', () => {
+    const [n1, n2] = diverged()
+    for (const message of n1.sentTo('n2')) n2.hear('n1', message)
+    for (const message of n2.sentTo('n1')) n1.hear('n2', message)
+    n2.isStalled = true
+    exchange(n1, n2)
+    expect(n2.status.discarded).toBe(1)
+    n2.step({ kind: 'stored', stream: 'log', upTo: n2.records.length - 1 })
+    expect(n2.dropped).toBe(0)
+    n2.sync()
+    expect(n2.dropped).toBeGreaterThan(0)
+  })
+
+  test('does not recover entries that it logged while a snapshot was arriving', () => {
+    const [n1, n2] = diverged()
+    exchange(n1, n2)
+    const { bytes } = encodeEntry(2, 1, { kind: 'open', client: 'c1', request: 'r' })
+    const records = n2.records.toSpliced(
+      n2.records.findIndex((one) => decodeRecord(one)?.kind === 'state'),
+      0,
+      bytes,
+    )
+    expect(new Server('n2', {}, records, 2).status).toMatchObject({ last: 1, digest: n1.status.digest })
+  })
+
+  test('that is taken out has to report its log again', () => {
+    const [n1, n2] = pair()
+    n1.hear('c1', OPEN)
+    exchange(n1, n2)
+    n1.answerPing({ ...ALONE, epoch: 3 })
+    expect(n1.status.followers).toMatchObject([{ match: 0, isHeard: false }])
   })
 })
 

@@ -70,6 +70,40 @@ describe('leases', () => {
   })
 })
 
+describe('what the monitor believes', () => {
+  test('nobody is appointed before each candidate has stopped following the old primary', () => {
+    const watched = running({ lease: 'off' })
+    for (let i = 0; i < 20; i++) {
+      watched.ping(['n3'], { epoch: 2 })
+      watched.pass(100 * MS, ['n2'])
+    }
+    expect(watched.waitsFor).toBe('n3 has not said where its log ends')
+  })
+
+  test('a backup that lost its disk is taken out at once', () => {
+    const watched = running()
+    watched.ping(['n2'], { lost: true, life: 2 })
+    expect(watched.status.whole).toEqual(['n1', 'n3'])
+  })
+
+  test('a late ping of an earlier incarnation does not undo the news of a lost disk', () => {
+    const watched = running({ failover: 'manual' })
+    watched.ping(['n1'], { lost: true, life: 2 })
+    watched.ping(['n1'], { life: 1 })
+    expect(watched.status.deadEnd?.code).toBe('no-primary')
+  })
+
+  test('what the primary says of an earlier incarnation of a backup does not make it a candidate', () => {
+    const watched = running()
+    watched.pass(2 * SECOND, ['n1', 'n3'])
+    watched.ping(['n2'])
+    watched.ping(['n1'], { near: BACKUPS, whole: ['n3'] })
+    watched.ping(['n2'], { life: 2 })
+    watched.ping(['n1'], { whole: BACKUPS })
+    expect(watched.status).toMatchObject({ map: { backups: BACKUPS }, whole: ['n1', 'n3'] })
+  })
+})
+
 describe('after a power cut under sync=never', () => {
   test.each(['auto', 'manual'])('failover=%s: a backup with a longer log replaces the restarted primary', (failover) => {
     const watched = running({ failover })

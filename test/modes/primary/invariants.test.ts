@@ -1,0 +1,65 @@
+/** Each step-by-step rule of the simulator trips on a server status that breaks it. */
+import { expect, test } from 'vitest'
+import { emptyOutput } from '../../../src/machine/contract.ts'
+import type { ServerStatus } from '../../../src/modes/primary/inspect.ts'
+import { PrimaryMonitor } from '../../../src/sim/primary-invariants.ts'
+import { Cluster } from './cluster.ts'
+
+const cluster = new Cluster({ nodes: 2 })
+cluster.ask('c1', 'put', 'city', 'Oslo')
+const [n1, n2] = ['n1', 'n2'].map((id) => cluster.status(id)) as [ServerStatus, ServerStatus]
+const input = { nowUs: 0, wallMs: 0, inputs: [{ kind: 'stored', stream: 'log', upTo: 1 }] } as const
+const successor = { ...n1, epoch: 9, map: { ...n1.map, epoch: 9, primary: 'n2', backups: [] } }
+
+type Step = readonly [node: string, status: ServerStatus | 'crash']
+
+function play(steps: readonly Step[]): PrimaryMonitor {
+  const rules = new PrimaryMonitor(['n1', 'n2'])
+  for (const [node, status] of [['n2', n2], ['n1', n1], ...steps] as const) {
+    if (status === 'crash') rules.crashed(node)
+    else rules.stepped({ node, input, output: emptyOutput(), status })
+  }
+  return rules
+}
+
+test.each<[string, readonly Step[]]>([
+  [
+    'lease',
+    [
+      ['n2', successor],
+      ['n1', n1],
+    ],
+  ],
+  ['the primary is whole', [['n2', { ...successor, tail: [[1, n1.last]] }]]],
+  [
+    'one primary an epoch',
+    [
+      ['n2', 'crash'],
+      ['n2', { ...n2, map: { ...n2.map, primary: null } }],
+    ],
+  ],
+  ['monotonic epoch', [['n2', { ...n2, epoch: 1 }]]],
+  ['appointed incarnation', [['n1', { ...n1, life: 2 }]]],
+  ['replicated before answered', [['n1', { ...n1, last: 3, durable: 3, settled: 3 }]]],
+  ['replicated before answered', [['n1', { ...n1, last: 3, answered: 3 }]]],
+  ['log only grows', [['n2', { ...n2, last: 1 }]]],
+  [
+    'synced entries survive',
+    [
+      ['n2', 'crash'],
+      ['n2', { ...n2, last: 1 }],
+    ],
+  ],
+])('%s', (invariant, steps) => {
+  expect(() => play(steps)).toThrow(expect.objectContaining({ invariant }))
+})
+
+test('candidates are whole', () => {
+  const rules = play([['n3', { ...n2, last: 1, durable: 1 }]])
+  const decides = (whole: readonly string[]): void => {
+    rules.attach(() => ({ role: 'monitor', epoch: n1.epoch, isSafe: true, whole, waitsFor: null }))
+    rules.helperStepped({ node: 'v0', input, output: emptyOutput(), status: null })
+  }
+  decides(['n1', 'n2'])
+  expect(() => decides(['n1', 'n3'])).toThrow(expect.objectContaining({ invariant: 'candidates are whole' }))
+})
