@@ -63,3 +63,9 @@ test('candidates are whole', () => {
   decides(['n1', 'n2'])
   expect(() => decides(['n1', 'n3'])).toThrow(expect.objectContaining({ invariant: 'candidates are whole' }))
 })
+
+test.each([true, false])('a disk may be wiped only if the monitor has stored who else has every write: %s', (isSafe) => {
+  const rules = play([])
+  rules.attach(() => ({ role: 'monitor', epoch: n1.epoch, isSafe, whole: ['n1', 'n2'], quiet: [], waitsFor: null }))
+  expect(rules.mayLose('n1')).toBe(isSafe)
+})
