@@ -27,6 +27,8 @@ export class Progress {
   askedSinceUs = Number.NEGATIVE_INFINITY
   /** Its disk was lost: it gets the log, but it never counts. */
   lost = false
+  /** The incarnation that had this leader's configuration and was trusted by it. A `lost` in that one's answers is a delayed message. */
+  trustedLife = 0
   /** The newest round it has echoed (reads; never a client's number). */
   round = 0
   /** The newest round that it answered with a promise to elect nobody else. */

@@ -111,7 +111,7 @@ function heard(raft: RaftState, from: EndpointId, reply: { readonly life: number
     peer.life = reply.life
   }
   peer.lastAckUs = raft.nowUs
-  peer.lost = reply.lost
+  peer.lost = reply.lost && peer.trustedLife !== reply.life
   return peer
 }
 
@@ -123,6 +123,9 @@ export function handleAppendReply(raft: RaftState, from: EndpointId, reply: Of<'
     return
   }
   if (reply.ok) {
+    // An entry of this term is followed by no configuration of an earlier leader, so the follower judged itself by this leader's.
+    const hasConfiguration = reply.index >= raft.log.configurations.index && raft.log.termAt(reply.index) === raft.term
+    if (hasConfiguration && !reply.lost) peer.trustedLife = reply.life
     peer.acknowledged(reply.index, reply.life)
     return
   }
