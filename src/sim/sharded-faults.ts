@@ -54,6 +54,7 @@ export class ShardedFaults {
       ...[moveBegun, reshapeBegun].map((on) => ({ on, chance: random.pick([0, 0.3, 0.6]), play: delay })),
       // The last two steps of a move are the ones that a successor or a recovery has to recognise as done.
       ...[partArrived, partDropped].map((on) => ({ on, chance: random.pick([0, 0.2, 0.6]), play: interrupt })),
+      { on: situations.rowAdded, chance: hasCouncil ? 0.2 : 0, play: depose },
       { on: situations.recoveryBegun, chance: random.pick([0, 0.3]), play: interrupt },
       ...steps.map((on) => ({
         on,
