@@ -141,6 +141,18 @@ export const backupFallsBehind: Play = (script, settings) => {
   return `${id} falls behind, and is promoted when it is back`
 }
 
+/** The deciding monitor of three and the primary are cut off together, so the old monitor is asked for leases while the others elect a new one. */
+export const monitorSplitsOff: Play = ({ arena, after }, settings) => {
+  const [monitor, primary] = [decider(arena), servingPrimary(arena)]
+  if (monitor === undefined || primary === null) return null
+  const rest = everyone(arena).filter((one) => one !== monitor && one !== primary)
+  for (const one of [monitor, primary]) setLinks(arena, one, rest, 'cut')
+  after(failoverUs(settings) + 700 * MS, () => {
+    for (const one of [monitor, primary]) setLinks(arena, one, rest, 'join')
+  })
+  return `${monitor.id} and ${primary.id} are cut off together`
+}
+
 /** The server that was just appointed is cut off before the monitor can confirm it. */
 export function successorVanishes(settings: Settings): ScriptedFault {
   const play = ({ arena, after }: FaultScript): string | null => {

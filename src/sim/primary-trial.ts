@@ -47,6 +47,7 @@ export const drawPrimaryTrial: DrawTrial = (mode, seed, changes) => {
     scripts.backupFallsBehind,
     ...(hasRoom ? [scripts.deposedPrimaryIsAsked] : []),
   ].filter(() => random.chance(isScriptedOnly ? 2 * SCRIPT_SHARE : SCRIPT_SHARE))
+  if (settings.controller === 'raft' && random.chance(2 * SCRIPT_SHARE)) plays.push(scripts.monitorSplitsOff)
   // Not both: a single wipe while three monitors are starting afresh could leave them without a majority for good.
   if (hasRoom && random.chance(0.5)) plays.push(scripts.monitorWipedAfterFailover)
   else if (!isScriptedOnly) faults['helper-wipe'] = random.pick([0, 1, 2])

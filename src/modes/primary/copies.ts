@@ -184,14 +184,13 @@ export function handleWhole(state: ServerState, from: EndpointId, message: Extra
   state.send(from, { type: 'state-wanted', epoch, hash: about.hash, next, missing: number > next })
   if (next < about.chunks) return
   state.incoming = null
-  if (showDigest(incoming.hash) === about.hash) install(state, incoming, message.upTo)
+  if (showDigest(incoming.hash) === about.hash) install(state, incoming, new Epochs(about.epochs), message.upTo)
   else state.drop('store-hash')
 }
 
-/** All that is here goes, and with it what no other server has. */
-function install(state: ServerState, { about: told, chunks, series, firstAt }: Incoming, upTo: number): void {
+/** All that is here goes, and with it what no other server has. `theirs` and `upTo` describe the primary's log, and must come from one message. */
+function install(state: ServerState, { about: told, chunks, series, firstAt }: Incoming, theirs: Epochs, upTo: number): void {
   const { log } = state
-  const theirs = new Epochs(told.epochs)
   const about = { ...told, epochs: theirs.upTo(told.index) }
   const shared = log.epochs.sharedWith(log.last, theirs, upTo)
   const [gone, goneAnswered] = [log.last - shared, Math.max(0, state.answered - shared)]

@@ -76,6 +76,7 @@ class Server {
 const ALONE: RoleMap = { epoch: 2, primary: 'n1', life: 1, backups: [], others: ['n2'] }
 const PAIRED: RoleMap = { ...ALONE, backups: ['n2'], others: [] }
 const OPEN = { type: 'open', request: 'r', attempt: 1 }
+const WRITE = { type: 'write', request: 'w', attempt: 2, life: 1, session: 1, serial: 1, f: 'put', key: 'k', value: 'v' }
 const READ = { type: 'read', request: 'r', attempt: 1, key: 'k' }
 
 function exchange(n1: Server, n2: Server): void {
@@ -197,8 +198,6 @@ describe('acknowledgements', () => {
 })
 
 describe('refusals', () => {
-  const WRITE = { type: 'write', request: 'w', attempt: 2, life: 1, session: 1, serial: 1, f: 'put', key: 'k', value: 'v' }
-
   test('a write that was refused for certain stays refused when a copy of it arrives later', () => {
     const n1 = new Server('n1')
     n1.hear('c1', WRITE)
@@ -269,6 +268,47 @@ describe('a follower', () => {
       bytes,
     )
     expect(new Server('n2', {}, records, 2).status).toMatchObject({ last: 1, digest: n1.status.digest })
+  })
+
+  /** As `diverged`, but the log of n1 is a prefix of that of n2, and its store takes several chunks, which are returned. */
+  function ahead(): readonly [Server, Server, readonly Fields[]] {
+    const [n2, n1] = [new Server('n2'), new Server('n1')]
+    const [sent, first] = [(): readonly Fields[] => n2.sentTo('n1'), { ...ALONE, epoch: 1, primary: 'n2', others: ['n1'] }]
+    n2.answerPing(first)
+    n2.hear('c1', OPEN)
+    for (const serial of [1, 2]) n2.hear('c1', { ...WRITE, serial, attempt: serial + 1, key: `k${serial}`, value: 'v'.repeat(7_000) })
+    for (let i = 0; i < 2; i++) {
+      for (const message of sent()) n1.hear('n2', message)
+      for (const message of n1.sentTo('n2')) n2.hear('n1', message)
+    }
+    n2.hear('c2', OPEN)
+    n1.answerPing(ALONE)
+    for (const message of n1.sentTo('n2')) n2.hear('n1', message)
+    for (const message of n2.sentTo('n1')) n1.hear('n2', message)
+    const chunks = structuredClone(n1.sentTo('n2').filter(({ type }) => type === 'state'))
+    expect(chunks.length).toBeGreaterThan(1)
+    return [n1, n2, chunks]
+  }
+
+  test('counts what it discards, though the primary appends entries between two chunks', () => {
+    const [n1, n2, chunks] = ahead()
+    n2.hear('n1', chunks[0] as Fields)
+    n1.hear('c3', OPEN)
+    n1.passUs(200 * MS)
+    exchange(n1, n2)
+    expect(n2.status).toMatchObject({ digest: n1.status.digest, discarded: 1, discardedAnswered: 1 })
+  })
+
+  test('that restarts in the middle of a snapshot gets it again from the start', () => {
+    const [n1, n2, chunks] = ahead()
+    n2.hear('n1', chunks[0] as Fields)
+    for (const message of n2.sentTo('n1')) n1.hear('n2', message)
+    const again = new Server('n2', {}, n2.records, 2)
+    for (let i = 0; i < 2; i++) {
+      n1.passUs(200 * MS)
+      exchange(n1, again)
+    }
+    expect(new Server('n2', {}, again.records, 3).status.digest).toBe(n1.status.digest)
   })
 
   test('that is taken out has to report its log again', () => {
