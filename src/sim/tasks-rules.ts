@@ -27,9 +27,10 @@ export function checkTable(now: CoordinatorStatus, before: CoordinatorStatus | n
   }
 }
 
-/** After a report of this incarnation of a worker, nothing may rest on an earlier one: its tasks and its map outputs are gone. */
+/** After a report of this incarnation of a worker, no open reduce may rest on an earlier one: its tasks and its map outputs are gone. */
 export function checkIncarnation({ tasks, state: jobState }: CoordinatorStatus, worker: string, incarnation: number): void {
-  if (jobState === 'done' || jobState === 'failed') return
+  const needsMaps = tasks.some(({ kind, isDone }) => kind === 'reduce' && !isDone)
+  if (jobState === 'failed' || !needsMaps) return
   for (const task of tasks)
     for (const [, by, life, state] of task.attempts)
       if (by === worker && life < incarnation && (state === 'running' || (state === 'done' && task.kind === 'map')))

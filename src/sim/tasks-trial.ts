@@ -103,6 +103,9 @@ class TasksTrial implements Trial, Script {
     const ask = this.#pending.get(client)
     this.#pending.delete(client)
     if (ask === undefined || outcome === 'info') return
+    // Faults may keep wiped coordinators from founding a new group in time. One that never forms fails the last job of the run.
+    const mayBeWiped = tableLosses.some((fault) => this.aimedFaults.includes(fault))
+    if (outcome === 'fail' && mayBeWiped && why?.includes('lost their disks') === true) return
     const functions = findBuiltIn(ask.key)
     if (outcome === 'fail' || functions === undefined) throw new Violation('a job can be done', `${ask.key} failed: ${why}`)
     this.monitor.told(value ?? '', runHere(functions, (ask.options?.lines ?? '').split(' ')), facts ?? {})
