@@ -36,7 +36,7 @@ export class Founding {
   }
 
   /**
-   * The answer of a member that has its disk to one that lost it. `isBlank`: it has never seen a term, so it remembers as little as one without a
+   * The answer of a member that has its disk to one that lost it. `isBlank`: it has no entry and no vote, so it remembers as little as one without a
    * disk. That is so after it began anew and restarted before the others had heard of it; they would otherwise wait for ever.
    */
   answer(to: EndpointId, { lostIn }: Loss, isBlank: boolean): Loss | null {

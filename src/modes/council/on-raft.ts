@@ -164,8 +164,8 @@ export class OnRaft implements Machine, Keeper {
       this.#nodeInputs.push({ kind: 'tick' })
     }
     if (lostIn !== 0 || !loss.asks) return true
-    const { term } = this.#node.inspect({ what: 'status' }) as RaftStatus
-    const message = this.#founding.answer(from, loss, term === 0)
+    const { last, vote } = this.#node.inspect({ what: 'status' }) as RaftStatus
+    const message = this.#founding.answer(from, loss, last === 0 && vote === null)
     if (message !== null) this.#output.send.push({ to: from, message })
     return true
   }
