@@ -1,13 +1,10 @@
 /** The controller's stored state: what a successor reads is what its predecessor knew. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { nodeIds } from '../../../src/machine/ids.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import type { Keeper } from '../../../src/modes/council/decider.ts'
-import { ShardController } from '../../../src/modes/sharded/controller.ts'
 import { behind, type Kept, NOTHING_KEPT, readKept, writeKept } from '../../../src/modes/sharded/kept.ts'
-import { PLACEMENTS, type Placement } from '../../../src/modes/sharded/placement.ts'
+import { PLACEMENTS } from '../../../src/modes/sharded/placement.ts'
 import { firstMap } from '../../../src/modes/sharded/shard-map.ts'
+import { LoneController } from './lone-controller.ts'
 
 const id = fc.nat(14).map((n) => `p${n}`)
 const group = fc.constantFrom('g1', 'g2', 'g3')
@@ -31,39 +28,6 @@ test('any state is read back as it was written', () => {
   )
 })
 
-/** A controller whose groups never answer, so that whatever it begins stays unfinished. */
-class Lone implements Keeper {
-  readonly isSafe = true
-  readonly controller: ShardController
-  kept: string
-  #told: unknown[] = []
-
-  constructor(placement: Placement, kept: string) {
-    this.kept = kept
-    this.controller = new ShardController({ id: 'v0', nodes: nodeIds(9), settings: { placement }, random: seeded(1), bug: 'none' }, this)
-    this.controller.begin(kept, false)
-    this.controller.decide()
-  }
-
-  keep(text: string): void {
-    this.kept = text
-  }
-
-  tell(to: string, message: unknown): void {
-    if (to.startsWith('c')) this.#told.push(message)
-  }
-
-  emit(): void {}
-
-  /** What it tells the client, and its status afterwards. */
-  answer(message: unknown): unknown {
-    this.#told = []
-    this.controller.receive('c1', message)
-    this.controller.decide()
-    return [this.#told, this.controller.status]
-  }
-}
-
 test('a controller that starts from the stored state answers any later requests as the one that stored it', () => {
   const request = fc.nat(5).map((n) => `c1.a.${n}`)
   const order = fc.oneof(
@@ -80,10 +44,11 @@ test('a controller that starts from the stored state answers any later requests 
   )
   const messages = fc.array(message, { maxLength: 6 })
   const property = fc.property(fc.constantFrom(...PLACEMENTS), messages, messages, (placement, before, after) => {
-    const original = new Lone(placement, writeKept({ ...NOTHING_KEPT, map: firstMap(placement, ['g1', 'g2']) }))
+    const original = new LoneController(placement, writeKept({ ...NOTHING_KEPT, map: firstMap(placement, ['g1', 'g2']) }))
     for (const one of before) original.answer(one)
-    const successor = new Lone(placement, original.kept)
-    expect(after.map((one) => successor.answer(one))).toEqual(after.map((one) => original.answer(one)))
+    const successor = new LoneController(placement, original.kept)
+    const answers = (lone: LoneController): unknown[] => after.map((one) => [lone.answer(one), lone.controller.status])
+    expect(answers(successor)).toEqual(answers(original))
   })
   fc.assert(property, { seed: 1, numRuns: 200 })
 })

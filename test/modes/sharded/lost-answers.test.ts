@@ -71,6 +71,18 @@ describe('a write whose answer is lost has an unknown outcome, although the next
     expect(scene.ask('c1', 'get', KEY).value).toBe('Bergen')
   })
 
+  test('refuses it', () => {
+    const scene = sceneWith({ placement: 'range', rpc: 'at-least-once' })
+    scene.ask('c2', 'put', KEY, 'Oslo')
+    setLinks(scene, 'cut', G1, ['c2'])
+    const cas = scene.begin('c2', 'cas', KEY, ['Oslo', 'Bergen'])
+    scene.pass(100)
+    order(scene, 'move', 'p2', 'g2')
+    scene.until('the cas is answered', () => scene.answered(cas))
+    expect(scene.answer(cas)).toMatchObject({ outcome: 'info', code: 'conflict' })
+    expect(scene.ask('c1', 'get', KEY).value).toBe('Bergen')
+  })
+
   test('never answers', () => {
     const scene = sceneWith({ placement: 'range' })
     const put = loseAnswer(scene)

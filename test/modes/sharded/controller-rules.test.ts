@@ -1,0 +1,129 @@
+/** Rules of the controller and of the client that matter only when a message is late or a controller is replaced. */
+import { describe, expect, test } from 'vitest'
+import type { Input, Message, Output } from '../../../src/machine/contract.ts'
+import { nodeIds } from '../../../src/machine/ids.ts'
+import { seeded } from '../../../src/machine/random.ts'
+import { observeSituations } from '../../../src/machine/situations.ts'
+import { ShardClient } from '../../../src/modes/sharded/client.ts'
+import { withKeys, withRows } from '../../../src/modes/sharded/directory.ts'
+import { type Kept, NOTHING_KEPT, readKept, writeKept } from '../../../src/modes/sharded/kept.ts'
+import type { Orders, Step } from '../../../src/modes/sharded/orders.ts'
+import { Recovery } from '../../../src/modes/sharded/recovery.ts'
+import { firstMap, type ShardMap } from '../../../src/modes/sharded/shard-map.ts'
+import { situations } from '../../../src/modes/sharded/situations.ts'
+import { LoneController } from './lone-controller.ts'
+
+const RANGES = firstMap('range', ['g1', 'g2'])
+const ROWS = withKeys(firstMap('directory', ['g1', 'g2']), ['city'], 'directory')
+const MOVE = { type: 'change', request: 'c1.a.1', attempt: 1, version: 1, f: 'move', key: 'p0', value: 'g2' }
+const SPLIT = { ...MOVE, request: 'c1.a.2', f: 'split', key: 'p2', value: 'ch' }
+
+function controllerWith(map: ShardMap, kept: Partial<Kept> = {}): LoneController {
+  return new LoneController(map === ROWS ? 'directory' : 'range', writeKept({ ...NOTHING_KEPT, map, ...kept }))
+}
+
+describe('the controller', () => {
+  test.each([
+    [MOVE, SPLIT],
+    [SPLIT, MOVE],
+    [MOVE, { ...MOVE, request: 'c1.a.2', key: 'p1' }],
+  ])('begins one change at a time (%#)', (first, second) => {
+    const lone = controllerWith(RANGES)
+    expect(lone.answer(first)).toMatchObject([{ state: 'waiting' }])
+    const { kept } = lone
+    expect(lone.answer(second)).toMatchObject([{ state: 'waiting', why: 'other parts are moving' }])
+    expect(lone.kept).toBe(kept)
+  })
+
+  test('begins a change only under the version that it names, so a late copy of an old request does nothing', () => {
+    const lone = controllerWith({ ...RANGES, version: 2 })
+    expect(lone.answer(MOVE)).toMatchObject([{ state: 'ask-again', version: 2 }])
+    expect(readKept(lone.kept).moves).toEqual([])
+  })
+
+  test('stores the name of a request, and does not begin it again once it is done', () => {
+    const first = controllerWith(RANGES, { begun: ['c2.a.1'] })
+    first.answer(MOVE)
+    const { begun } = readKept(first.kept)
+    expect(begun).toEqual(['c2.a.1', MOVE.request])
+    const successor = controllerWith(RANGES, { begun })
+    expect(successor.answer(MOVE)).toMatchObject([{ state: 'done' }])
+    expect(readKept(successor.kept).moves).toEqual([])
+  })
+
+  test('tells nobody of a part that its group has not opened', () => {
+    const wantsMap = { type: 'map-wanted', version: 0 }
+    const wantsRow = { type: 'row-wanted', request: 'c1.a.1', key: 'city', f: 'put' }
+    const told = (kept: Partial<Kept>) => [controllerWith(RANGES, kept).answer(wantsMap), controllerWith(ROWS, kept).answer(wantsRow)]
+    expect(told({})).toMatchObject([[{ type: 'shard-map' }], [{ type: 'shard-map' }]])
+    expect(told({ fresh: ['p0'] })).toEqual([[], []])
+  })
+
+  test('moves no part that its group has not opened, since the group would answer that it is gone', () => {
+    const beginsMove = (fresh: readonly string[]): boolean => {
+      const seen: unknown[] = []
+      observeSituations(
+        (situation) => seen.push(situation),
+        () => controllerWith(ROWS, { fresh, moves: [['p0', 'g2']] }),
+      )
+      return seen.includes(situations.moveBegun)
+    }
+    expect([beginsMove([]), beginsMove(['p0'])]).toEqual([true, false])
+  })
+
+  test.each<[string, Partial<Kept>]>([
+    ['opening', { fresh: ['p0'] }],
+    ['move', { moves: [['p0', 'g2']] }],
+    ['split', { reshape: { f: 'part-split', id: 'p2', next: 'p26', to: 'ch' } }],
+  ])('sends the orders of an unfinished %s anew when it is elected again', (_, kept) => {
+    const lone = controllerWith(RANGES, kept)
+    const { ordered } = lone
+    lone.controller.begin(lone.kept, false)
+    lone.controller.decide()
+    expect([ordered, lone.ordered]).toEqual([1, 2])
+  })
+})
+
+test('a recovery that claims anew ignores the answers to its earlier claim', () => {
+  const steps: Step[] = []
+  const orders = { give: (step: Step) => steps.push(step) } as unknown as Orders
+  const terms = { placement: 'range', all: ['g1', 'g2'], replicas: 3 } as const
+  const recovery = new Recovery({ orders, terms, first: terms.all, by: 'a', done: () => undefined })
+  steps[0]?.after(JSON.stringify({ newest: 1_000_007 }))
+  steps[1]?.after(JSON.stringify({ open: [], frozen: [], coming: [] }))
+  expect(steps.map(({ order }) => order.version)).toEqual([1_000_000, 1_000_000, 2_000_000, 2_000_000])
+  expect(recovery.waitsFor).toEqual(['g1', 'g2'])
+})
+
+describe('a client', () => {
+  function clientWith(placement: string) {
+    const client = new ShardClient({ id: 'c1', nodes: nodeIds(6), settings: { placement }, random: seeded(1) })
+    const step = (input: Input): Output => client.step({ nowUs: 0, wallMs: 0, inputs: [input] })
+    step({ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 })
+    return { client, step, hear: (message: Message) => step({ kind: 'message', from: 'v0', message }) }
+  }
+
+  test('keeps its map, and its rows, when older ones arrive late', () => {
+    const { client, hear } = clientWith('range')
+    for (const version of [3, 2]) hear({ type: 'shard-map', map: { ...RANGES, version } } as Message)
+    expect(client.inspect({ what: 'status' })).toMatchObject({ version: 3 })
+    const moved = { ...ROWS, version: 2, parts: ROWS.parts.map((row) => ({ ...row, group: 'g2' })) }
+    expect([withRows(ROWS, moved), withRows(moved, ROWS)]).toEqual([moved, moved])
+  })
+
+  test('does not take the answer to an earlier read for that of the next one', () => {
+    const { step, hear } = clientWith('directory')
+    const get = (id: number): Message => {
+      const { send } = step({
+        kind: 'control',
+        control: { type: 'invoke', operation: { id, f: 'get', key: 'city', value: null, timeoutUs: 1e6 } },
+      })
+      return { ...send[0]?.message, type: 'no-row' }
+    }
+    const first = get(1)
+    expect(hear(first).results).toMatchObject([{ id: 1, outcome: 'ok', value: null }])
+    const second = get(2)
+    expect(hear(first).results).toEqual([])
+    expect(hear(second).results).toMatchObject([{ id: 2 }])
+  })
+})
