@@ -270,7 +270,7 @@ describe('a follower', () => {
     expect(new Server('n2', {}, records, 2).status).toMatchObject({ last: 1, digest: n1.status.digest })
   })
 
-  /** As `diverged`, but the log of n1 is a prefix of that of n2, and its store takes several chunks, which are returned. */
+  /** As `diverged`, but the log of n1 is a prefix of that of n2, and its store takes several chunks, the first of which is returned. */
   function ahead(): readonly [Server, Server, readonly Fields[]] {
     const [n2, n1] = [new Server('n2'), new Server('n1')]
     const [sent, first] = [(): readonly Fields[] => n2.sentTo('n1'), { ...ALONE, epoch: 1, primary: 'n2', others: ['n1'] }]
@@ -286,7 +286,7 @@ describe('a follower', () => {
     for (const message of n1.sentTo('n2')) n2.hear('n1', message)
     for (const message of n2.sentTo('n1')) n1.hear('n2', message)
     const chunks = structuredClone(n1.sentTo('n2').filter(({ type }) => type === 'state'))
-    expect(chunks.length).toBeGreaterThan(1)
+    expect(chunks[0]).not.toMatchObject({ about: { chunks: 1 } })
     return [n1, n2, chunks]
   }
 
@@ -294,8 +294,10 @@ describe('a follower', () => {
     const [n1, n2, chunks] = ahead()
     n2.hear('n1', chunks[0] as Fields)
     n1.hear('c3', OPEN)
-    n1.passUs(200 * MS)
-    exchange(n1, n2)
+    for (let i = 0; i < 2; i++) {
+      n1.passUs(200 * MS)
+      exchange(n1, n2)
+    }
     expect(n2.status).toMatchObject({ digest: n1.status.digest, discarded: 1, discardedAnswered: 1 })
   })
 
