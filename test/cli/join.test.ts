@@ -142,3 +142,18 @@ it('control characters in a table are shown as escapes on standard output', asyn
   const table = written(read(await marked(['ada'])).replace('ada', 'a\u202ed\x1b[2Ja'))
   expect((await cli(['join', table, '--csv', '-'])).stdout).toContain('\r\na\\u202ed\\x1b[2Ja,')
 })
+
+it('coverage is judged over all parts, and is undecided while a part did not count', async () => {
+  const part = (shard: string, seeds: number | null): string => {
+    const coverage = seeds === null ? {} : { coverage: [{ name: 'raft/rare', about: 'something rare', seeds }] }
+    const counts = { done: 1, valid: 1, invalid: [], thin: [], unknown: [], seconds: 1 }
+    return written(
+      JSON.stringify({ kind: 'sim', mode: 'raft', bug: 'none', seeds: '1..1', shard, allSeeds: '1..2', ...counts, ...coverage }),
+    )
+  }
+  expect((await cli(['join', part('1/2', 0), part('2/2', 1)])).code).toBe(0)
+  expect((await cli(['join', part('1/2', 0), part('2/2', 0)])).code).toBe(1)
+  const uncounted = await cli(['join', part('1/2', 0), part('2/2', null)])
+  expect(uncounted.code).toBe(4)
+  expect(uncounted.stderr).toContain('was made without --coverage')
+})

@@ -68,7 +68,11 @@ export async function joinCommand(context: Context, paths: readonly string[], { 
     const isComplete = gaps.every(({ missing }) => missing.length === 0)
     for (const { mode, counts, seeds } of joinCoverage(sims)) {
       print(people, ['', ...coverageTable(mode, counts, seeds)])
-      if (isComplete && !isCovered(counts)) codes.push(exit.failed)
+      if (isCovered(counts)) continue
+      const uncounted = simFiles.filter(({ report: part }) => part.mode === mode && part.coverage === undefined)
+      const missing = uncounted.map(({ file }) => `${file} was made without --coverage, so its situations are not counted`)
+      if (missing.length > 0) codes.push(tell(context, { missing, notes: [] }))
+      else if (isComplete) codes.push(exit.failed)
     }
   }
   if (marks !== null && csv !== undefined) {

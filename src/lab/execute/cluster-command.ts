@@ -27,7 +27,8 @@ export async function executeClusterCommand(scope: Scope, { word, about, options
   if (spec.explainsTimeout === true && result.code === 'timeout')
     return (result.outcome === 'info' ? unknown : fail)('timeout', `not done in ${formatDuration(timeoutMs)}: ${result.why}`)
   const news = started.length === 0 ? '' : `; started ${some(started)}`
-  return notDone(result, timeoutMs, `; it may still happen${news}`) ?? ok(`${spec.done(first, second ?? '')}${news}`)
+  const advice = started.length === 0 ? '' : '; to make sure, type the command again'
+  return notDone(result, timeoutMs, `; it may still happen${news}${advice}`) ?? ok(`${spec.done(first, second ?? '')}${news}`)
 }
 
 /** Starts all of them or none. Resolves to those that it started: a command in the background may have been faster. */

@@ -43,7 +43,8 @@ export function readSpec({ key, options = {} }: Operation, request: string): Job
   if (out !== null && files === null) return 'out= is for a job over files; the result of lines= is the answer'
   if (files !== null && out === null) return 'say where the result goes: out=result.txt'
   if (lines === null) return { ...terms, lines: null }
-  if (!builtIn.includes(key)) return `there is no job ${key} for lines: take ${builtIn.join(' or ')}`
+  if (!builtIn.includes(key))
+    return `there is no job ${key} for lines: take ${builtIn.join(' or ')}; your own functions need files= and out=`
   if (!fits(lines, MOST_BYTES)) return `lines= takes ${MOST_BYTES} bytes at most`
   const words = lines.split(/\s+/).filter((line) => line !== '')
   if (words.length === 0) return 'lines= is empty: write lines="aba abc cd", and each word is a line'
