@@ -39,6 +39,8 @@ export interface MonitorStatus {
   readonly waitsFor: string | null
   /** Set if lost disks keep the cluster from having a primary until an operator acts. */
   readonly deadEnd: DeadEnd | null
+  /** The servers whose last ping reported a lost disk. */
+  readonly lost: readonly EndpointId[]
 }
 
 type Change = Extract<ClientMessage, { type: 'change' }>
@@ -124,6 +126,7 @@ export class Appointer implements Decider {
       quiet: this.#servers.filter((id) => !this.#hearing.hasJustHeard(id)),
       waitsFor: this.#map.primary === null ? this.#waitsFor : null,
       deadEnd: deadEndOf(this.#outlook),
+      lost: this.#servers.filter((id) => this.#hearing.isLost(id)),
     }
   }
 
@@ -139,6 +142,7 @@ export class Appointer implements Decider {
       quiet: [],
       waitsFor: 'another monitor decides',
       deadEnd: null,
+      lost: [],
     }
   }
 

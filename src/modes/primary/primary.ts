@@ -62,7 +62,7 @@ export const primary: Mode = {
   },
   refuse,
   predict,
-  deadEnd: (_, monitors) => deadEnd(monitors),
+  deadEnd,
   situations: [...Object.values(situations), ...Object.values(councilSituations)],
   settlesMs: (given) => {
     const { silenceUs, leaseUs } = readOptions(given)

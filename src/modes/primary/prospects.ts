@@ -30,7 +30,7 @@ export function deadEndOf(outlook: Outlook): DeadEnd | null {
     }
   }
   if (whole.length === 0 && !electable.every((id) => hearing.isLost(id))) return null
-  const lost = `${some(whole.length === 0 ? electable : whole)} lost the disk`
+  const lost = `${some(electable.filter((id) => hearing.isLost(id)))} lost the disk`
   const older = electable.filter((id) => !hearing.isLost(id) && hearing.pingOf(id)?.last !== 0)
   if (older.length === 0) return { code: 'lost', why: `${lost}, and no server that can be the primary has the data: only reset helps` }
   // Without its role map the monitor goes by the logs alone.

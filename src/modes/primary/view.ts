@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode, some } from '../../machine/ids.ts'
 import type { Face, LogStrip, Weight } from '../face.ts'
-import type { Concern, DeadEnd, NodeView, Settings, StatusFact, SubjectSpec, Summary } from '../mode.ts'
+import type { Concern, DeadEnd, FaultView, NodeView, Settings, StatusFact, SubjectSpec, Summary } from '../mode.ts'
 import type { MonitorStatus } from './appointing.ts'
 import type { Role, ServerStatus } from './inspect.ts'
 import { readOptions } from './settings.ts'
@@ -21,10 +21,11 @@ export function readMonitor(status: unknown): MonitorStatus | null {
   return typeof status === 'object' && status !== null && 'role' in status && 'waitsFor' in status ? (status as MonitorStatus) : null
 }
 
-/** What the deciding monitor says that only an operator can resolve. */
-export function deadEnd(monitors: readonly NodeView[]): DeadEnd | null {
+/** What the deciding monitor says that only an operator can resolve. Its advice is wrong until it has heard of every lost disk. */
+export function deadEnd({ members, up }: Pick<FaultView, 'members' | 'up'>, monitors: readonly NodeView[]): DeadEnd | null {
   const said = monitors.flatMap(({ state, status }) => (state === 'live' ? (readMonitor(status) ?? []) : []))
-  return said.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)[0]?.deadEnd ?? null
+  const [deciding] = said.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)
+  return deciding !== undefined && members.every((id) => up(id) || deciding.lost.includes(id)) ? deciding.deadEnd : null
 }
 
 export function fresh(nodes: readonly NodeView[]): readonly Seen[] {

@@ -24,13 +24,17 @@ function monitors({ world }: Cluster): readonly NodeView[] {
   return world.helpers.map((one) => ({ id: one.id, state: 'live', status: one.inspect({ what: 'status' }), statusAgeMs: 0 }))
 }
 
+const without = (...wiped: string[]) => ({ members: ['n1', 'n2', 'n3'], up: (id: string) => !wiped.includes(id) })
+
 test('a wiped primary is refused under failover=manual, and the server that is named takes over', () => {
   const cluster = written({ failover: 'manual' })
   wipe(cluster, 'n1')
   expect(cluster.ask('c2', 'promote', 'n1')).toMatchObject({ outcome: 'fail', why: 'n1 lost its disk; n2 has the data: promote n2' })
-  expect(deadEnd(monitors(cluster))?.why).toMatch(/: promote n2$/)
+  expect(deadEnd(without('n1'), monitors(cluster))?.why).toMatch(/: promote n2$/)
+  // The advice would be wrong if n2 had been wiped too, and the monitor had not heard of that yet.
+  expect(deadEnd(without('n1', 'n2'), monitors(cluster))).toBe(null)
   expect(cluster.ask('c2', 'promote', 'n2').outcome).toBe('ok')
-  expect(deadEnd(monitors(cluster))).toBe(null)
+  expect(deadEnd(without(), monitors(cluster))).toBe(null)
   expect(cluster.get('city')).toBe('Oslo')
 })
 
