@@ -221,6 +221,8 @@ export class OnRaft implements Machine, Keeper {
     this.#term = null
     this.#held.length = 0
     this.#ahead.length = 0
+    // A queued confirmation is dropped with the queue. If it stayed noted, no later term would ask for one.
+    this.#confirmation = 0
     this.#ended = this.#asked
     if (this.#running !== null) this.#clientInputs.push(control({ type: 'give-up' }))
   }
