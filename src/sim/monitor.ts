@@ -38,6 +38,8 @@ export interface Monitor {
   readonly watchesStatus: boolean
   /** Before anything happens: how to ask a node, at any time. */
   attach?(look: (node: EndpointId, query: InspectQuery) => unknown): void
+  /** Turns off the rules that stop a run before a wrong vote or answer leaves its node. A transcript is a lesson, and shows what follows from it. */
+  skipEarlyRules?(): void
   stepped(step: NodeStep): void
   /** A step of a helper process, such as a controller. Its `status` is null: `attach` gives a way to ask for it. */
   helperStepped?(step: NodeStep): void

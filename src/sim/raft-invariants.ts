@@ -54,6 +54,7 @@ export class RaftMonitor implements Monitor {
   readonly #transfers = new Map<number, { readonly to: EndpointId; readonly isAbandoned: boolean }>()
   /** Snapshots that followers took from a leader. */
   #installed = 0
+  #checksEarly = true
 
   /** `spares`: nodes that are not there at first. */
   constructor(founders: readonly EndpointId[], spares: readonly EndpointId[] = []) {
@@ -70,6 +71,10 @@ export class RaftMonitor implements Monitor {
   get marks(): Readonly<Record<string, number>> {
     const { terms: elections, stores: snapshots, configurations } = this.#canon
     return { elections, snapshots, installed: this.#installed, configurations }
+  }
+
+  skipEarlyRules(): void {
+    this.#checksEarly = false
   }
 
   stepped({ node: id, input, output, status }: NodeStep): void {
@@ -125,9 +130,7 @@ export class RaftMonitor implements Monitor {
       log: records.stored,
       memberships,
     }
-    node.votes.stepped(step)
-    node.reads.stepped(step)
-    node.answers.stepped(step)
+    if (this.#checksEarly) for (const rules of [node.votes, node.reads, node.answers]) rules.stepped(step)
     this.#followsTransfers(step)
     node.status = after
   }

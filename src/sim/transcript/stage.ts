@@ -60,6 +60,7 @@ export class Stage {
     const calm = { network: STEADY, syncUs: [100, 100], timerLateUs: 0 } as const
     this.#trial = drawTrial(mode, Number(seed), { nodes: ids, spares: [], settings: this.#settings, ...calm })
     const { scenario, monitor, script } = this.#trial
+    monitor.skipEarlyRules?.()
     this.#monitor = new QuietMonitor(monitor)
     const trace = new Trace((row) => this.#heard(row.trim().replace(/^[\d.]+ ?/, '')))
     const onResult = (client: EndpointId, result: OperationResult): void => {
