@@ -100,8 +100,9 @@ function labInFolder(path: string, note: LabSelection['note']): readonly LabFile
     note?.(`${file} is left out: it is not a file or folder that can be read`)
     return []
   }
-  const read = readTextFile(path)
-  if (isLabText(read.text)) return [{ file, ...read }]
+  const [read] = labFileAt(path, 'skip')
+  if (read === undefined) return []
+  if (isLabText(read.text)) return [read]
   const block = readMarkdown(read.text).find(isLabFence)
   if (block !== undefined) note?.(`${file}:${block.line}: this block does not run: the file has no front matter with a mode`)
   return []

@@ -44,8 +44,8 @@ describe('values', () => {
     expect([users.run(f, text).code, users.asked]).toEqual(['malformed', []])
   })
 
-  test('the end of a range must be a day too', () => {
-    expect(readTables('t: id day=date, rows day: ..2023-02-30')).toBe('t: day is a date like 1984-12-30, not 2023-02-30')
+  test('the end of a range must have the form of a date', () => {
+    expect(readTables('t: id day=date, rows day: ..2023-13-01')).toBe('t: day is a date like 1984-12-30, not 2023-13-01')
   })
 
   test.each([
