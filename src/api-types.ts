@@ -1,7 +1,7 @@
 /// <reference lib="esnext.disposable" />
 /**
- * The lab from TypeScript, whole and without imports: the build ships this file as the package's type declarations, so what a
- * user's editor shows is what stands here. It needs no types of Node: what it takes from beyond ES2022 it names above.
+ * The public TypeScript API. The build ships this file as the package's type declarations, so it has no imports and needs no Node types;
+ * the reference above names all that it uses beyond ES2022.
  */
 
 export interface OpenLabOptions {
@@ -10,25 +10,25 @@ export interface OpenLabOptions {
   /** Default 5. */
   readonly nodes?: number
   /**
-   * A run whose cluster goes on, with a copy of the data that it left: `latest`, the name of a run or its folder. Mode, number of nodes, seed and
-   * settings are those of that run.
+   * An earlier run to resume from a copy of its data: `latest`, a run name or a run folder. The mode, node count, seed and settings are
+   * taken from that run.
    */
   readonly resume?: string
-  /** Decides every random choice; drawn if left out. */
+  /** Seed for all random choices. Default: a random seed. */
   readonly seed?: number
   /** Settings as the command line and front matter write them: `{ preset: 'fast', 'pre-vote': 'off', sync: 'never' }`. */
   readonly settings?: Readonly<Record<string, string>>
   /** Multiplies operation and `within` timeouts on slow machines. Default 1. */
   readonly patience?: number
-  /** Run folders are made in `.splitbrain/` below it. Default: the working directory. */
+  /** The directory in which `.splitbrain/` and its run folders are created. Default: the working directory. */
   readonly baseDir?: string
-  /** Whether `splitbrain top` may watch it, over a socket in the user's state folder. Default true. */
+  /** Whether `splitbrain top` may attach to the lab, over a socket in the user's state folder. Default true. */
   readonly attach?: boolean
   /** Closes the lab when aborted. */
   readonly signal?: StopSignal
 }
 
-/** What is needed of an `AbortSignal`, which is known only where a project has the types of Node or of the browser. */
+/** The subset of `AbortSignal` that the lab uses. `AbortSignal` itself is declared only in projects with Node or DOM types. */
 export interface StopSignal {
   readonly aborted: boolean
   addEventListener(type: 'abort', listener: () => void, options?: { once?: boolean }): void
@@ -36,19 +36,22 @@ export interface StopSignal {
 }
 
 export interface Answer {
-  /** `fail`: it certainly did not happen. `unknown`: it may have happened. `refused`: it cannot apply now; nothing changed. */
+  /**
+   * `fail`: the operation certainly had no effect. `unknown`: it may have taken effect. `refused`: it does not apply now, and nothing
+   * changed.
+   */
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
   readonly code?: string
   readonly text?: string
-  /** get: the value, null if absent. add, mul, append: the new value. Views: their lines. */
+  /** get: the value, or null if the key is absent. add, mul, append: the new value. View commands: their output lines. */
   readonly value?: string | null
-  /** get, where two or more values stand side by side: all of them, sorted. */
+  /** All concurrent values of the key, sorted, if a get found more than one. */
   readonly siblings?: readonly string[]
-  /** What the client now holds of the key, opaque: pass it on as the option `context`. */
+  /** The client's opaque causal context for the key. Pass it on as the option `context`. */
   readonly context?: string
-  /** How it was answered: `2 of 3, n4 for n2`. */
+  /** Details of the quorum that answered: `2 of 3, n4 for n2`. */
   readonly note?: string
-  /** lock, take and the like: the answer as plain data, `{ token: 1, untilMs: 5200 }`. */
+  /** The result of a lock or queue operation as plain data: `{ token: 1, untilMs: 5200 }`. */
   readonly facts?: Readonly<Record<string, string | number>>
   readonly node?: string
   readonly ms: number
@@ -75,43 +78,43 @@ export interface HistoryEvent {
 export interface Verdict {
   readonly verdict: 'valid' | 'invalid' | 'unknown'
   readonly why: string
-  /** The few operations that show a violation; empty unless invalid. */
+  /** A small set of operations that shows the violation; empty unless the verdict is invalid. */
   readonly witness: readonly HistoryEvent[]
 }
 
 export interface OperationOptions {
   /** `1s`, `250ms`. Default 3s. */
   readonly timeout?: string
-  /** Only this node is asked. */
+  /** Sends the request to this node only. */
   readonly via?: string
-  /** Raft: how long a lock or a job is given, `5s`. Default 10s. */
+  /** Raft: the lease duration of a lock or a job, such as `5s`. Default 10s. */
   readonly for?: string
-  /** Raft: a lock and a token of it, `printer:1`: the write fails once the lock has given out a newer one. */
+  /** Raft: a lock and its fencing token, `printer:1`. The write fails once the lock has issued a newer token. */
   readonly fence?: string
-  /** Dynamo: how many answers this read waits for. */
+  /** Dynamo: the read quorum of this operation. */
   readonly r?: number
-  /** Dynamo: how many acknowledgements this write waits for. */
+  /** Dynamo: the write quorum of this operation. */
   readonly w?: number
-  /** Dynamo: who counts. `strict`: only the homes of the key. */
+  /** Dynamo: with `strict`, only the key's own replicas count towards the quorum; with `sloppy`, fallback nodes count too. */
   readonly quorum?: 'sloppy' | 'strict'
-  /** Dynamo: what an earlier answer held, in place of what this client holds. */
+  /** Dynamo: the causal context of an earlier answer, used instead of the client's own. */
   readonly context?: string
-  /** Dynamo: the write replaces nothing, and stands beside what is there. */
+  /** Dynamo: writes without a causal context, so the value becomes a sibling of the existing ones. */
   readonly blind?: boolean
 }
 
-/** Its operations run one after another; several clients run at once. */
+/** A client of the cluster. The operations of one client run in sequence; different clients run concurrently. */
 export interface LabClient {
   readonly id: string
   put(key: string, value: string | number, options?: OperationOptions): Promise<Answer>
   get(key: string, options?: OperationOptions): Promise<Answer>
   del(key: string, options?: OperationOptions): Promise<Answer>
-  /** Null is absence. */
+  /** Compare-and-set. Null stands for an absent key. */
   cas(key: string, from: string | number | null, to: string | number | null, options?: OperationOptions): Promise<Answer>
   add(key: string, amount: string | number, options?: OperationOptions): Promise<Answer>
   mul(key: string, factor: string | number, options?: OperationOptions): Promise<Answer>
   append(key: string, text: string, options?: OperationOptions): Promise<Answer>
-  /** Raft: `facts.token` is the token; fails while another client has the lock. */
+  /** Raft: acquires a lock and returns its fencing token in `facts.token`. Fails while another client holds the lock. */
   lock(key: string, options?: OperationOptions): Promise<Answer>
   renew(key: string, options?: OperationOptions): Promise<Answer>
   unlock(key: string, options?: OperationOptions): Promise<Answer>
@@ -120,17 +123,17 @@ export interface LabClient {
   /** Raft: `facts` has the `text` of the job and its `receipt`; neither if no job is free. */
   take(queue: string, options?: OperationOptions): Promise<Answer>
   done(queue: string, receipt: string, options?: OperationOptions): Promise<Answer>
-  /** Dynamo: one value in the place of the siblings; null keeps them all in it. */
+  /** Dynamo: replaces all siblings with one value; null writes their union. */
   resolve(key: string, value: string | number | null, options?: OperationOptions): Promise<Answer>
 }
 
-/** What `expect` throws. */
+/** The error that `expect` throws when an expectation does not hold. */
 export declare class LabFailure extends Error {
   constructor(expected: string, actual: string, events?: readonly LabEvent[], reportPath?: string)
   readonly code: 'expectation'
   readonly expected: string
   readonly actual: string
-  /** The last events before it, oldest first. */
+  /** The last events before the failure, oldest first. */
   readonly events: readonly LabEvent[]
   /** The run folder: events, history, node logs. */
   readonly reportPath: string
@@ -139,17 +142,23 @@ export declare class LabFailure extends Error {
 export interface LabHandle extends AsyncDisposable {
   /** The run folder: `events.jsonl`, `history.jsonl`, node logs and data. */
   readonly folder: string
-  /** Any command of the language. Throws on bad grammar only. */
+  /** Runs one command of the lab language. Throws only on a syntax error. */
   do(line: string): Promise<Answer>
-  /** `expect('degraded within 2s')`: throws LabFailure when it is not so. */
+  /** Throws LabFailure unless the expectation holds: `expect('degraded within 2s')`. */
   expect(expectation: string): Promise<void>
   check(name: string): Promise<Verdict>
-  /** `c0` is the one that `do` uses. */
+  /** Returns the client with this id. `do` uses client `c0`. */
   client(id: string): LabClient
-  /** `event` hears everything, `health` changes of observed and predicted health, `fault` faults. Answers how to stop listening. */
+  /**
+   * Subscribes to all events (`event`), to changes of observed and predicted health (`health`), or to faults (`fault`). Returns a function
+   * that unsubscribes.
+   */
   on(name: 'event' | 'health' | 'fault', listener: (event: LabEvent) => void): () => void
   close(): Promise<void>
 }
 
-/** Starts a real cluster. Rejects with `code: 'usage'` for a bad option, `code: 'environment'` when the machine refuses. */
+/**
+ * Starts a real cluster. Rejects with `code: 'usage'` for a bad option, and with `code: 'environment'` if the operating system denies a
+ * resource.
+ */
 export declare function openLab(options?: OpenLabOptions): Promise<LabHandle>

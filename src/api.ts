@@ -1,11 +1,11 @@
-/** The package's entry: the same lab that the prompt drives, for TypeScript tests. */
+/** The package's entry point: exposes the lab to TypeScript tests. */
 import type * as Api from './api-types.ts'
 import type { Lab } from './lab/lab.ts'
 import { quote, quoteIfNeeded } from './lab/language/tokens.ts'
 import { openLabFor } from './lab/open.ts'
 
 export class LabFailure extends Error implements Api.LabFailure {
-  // The bundle is minified, so the class and its errors are named by hand.
+  // The bundle is minified, so the class name is set explicitly.
   static override readonly name = 'LabFailure'
   override readonly name: string = 'LabFailure'
   readonly code = 'expectation'
@@ -34,18 +34,18 @@ export const openLab: typeof Api.openLab = async (options = {}) => {
       if (answer.status !== 'ok') throw new LabFailure(expectation, answer.text ?? answer.status, lab.run.events.recent(20), lab.folder)
     },
     check: (name) => lab.check(name),
-    client: (id) => clientOf(lab, id),
+    client: (id) => createLabClient(lab, id),
     on: (name, listener) => lab.on('event', (event) => (name === 'event' || event.type === name ? listener(event) : undefined)),
     close: () => lab.close(),
     [Symbol.asyncDispose]: () => lab.close(),
   }
 }
 
-/** Every method writes the line a person would type, so there is one way in. */
-function clientOf(lab: Lab, id: string): Api.LabClient {
+/** Each method builds the command line that a user would type, so the API and the prompt share one code path. */
+function createLabClient(lab: Lab, id: string): Api.LabClient {
   const runTyped = (words: readonly string[], options: Api.OperationOptions = {}): Promise<Api.Answer> => {
-    const given = Object.entries(options).flatMap(([name, value]) => optionWords(name, value))
-    return lab.do([...words, `as=${id}`, ...given].join(' '))
+    const optionArgs = Object.entries(options).flatMap(([name, value]) => formatOption(name, value))
+    return lab.do([...words, `as=${id}`, ...optionArgs].join(' '))
   }
   const run = ([command, ...rest]: readonly [string, ...(string | number | null)[]], options?: Api.OperationOptions): Promise<Api.Answer> =>
     runTyped([command, ...rest.map((word) => (word === null ? 'none' : quoteIfNeeded(String(word))))], options)
@@ -64,13 +64,13 @@ function clientOf(lab: Lab, id: string): Api.LabClient {
     push: (queue, text, options) => run(['push', queue, text], options),
     take: (queue, options) => run(['take', queue], options),
     done: (queue, receipt, options) => run(['done', queue, receipt], options),
-    // In quotes a value is a value, also the word union.
+    // Quote the value, so that the literal text "union" is not read as the keyword.
     resolve: (key, value, options) => runTyped(['resolve', quoteIfNeeded(key), value === null ? 'union' : quote(String(value))], options),
   }
 }
 
-/** A flag is a word that is there or not. */
-function optionWords(name: string, value: unknown): readonly string[] {
+/** A boolean option is a bare word if true, and omitted if false. */
+function formatOption(name: string, value: unknown): readonly string[] {
   if (value === true) return [name]
   return value === false || value === undefined ? [] : [`${name}=${quoteIfNeeded(String(value))}`]
 }

@@ -1,17 +1,17 @@
-/** The package that this code belongs to: its folder and its version. */
+/** Locates this package's folder and reads its version. */
 import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
 /**
- * A file or folder of the package, such as `labs/`. Sources and bundles stand at different depths below its root, so the root is found as
- * Node finds it: the nearest folder above with a package.json.
+ * Returns the path of a file or folder in the package, such as `labs/`. Sources and bundles lie at different depths, so the root is the
+ * nearest ancestor with a package.json.
  */
 export function packagePath(name: string): string {
   let folder = new URL('.', import.meta.url)
   while (!existsSync(new URL('package.json', folder))) {
-    const above = new URL('..', folder)
-    if (above.href === folder.href) throw new Error(`no package.json above ${fileURLToPath(new URL('.', import.meta.url))}`)
-    folder = above
+    const parent = new URL('..', folder)
+    if (parent.href === folder.href) throw new Error(`no package.json above ${fileURLToPath(new URL('.', import.meta.url))}`)
+    folder = parent
   }
   return fileURLToPath(new URL(name, folder))
 }

@@ -1,40 +1,41 @@
+/** Rewrites suggested `splitbrain` commands to match how this process was started, so that the user can paste them. */
 import { basename, dirname, relative } from 'node:path'
 
 /** How a process was started. */
-export interface Call {
-  /** The file that Node runs, as it was named: a link stays one. */
+export interface ProcessInvocation {
+  /** The script path as given to Node, with symbolic links unresolved. */
   readonly script: string
-  /** Where the person is; null: anywhere. */
+  /** The user's working directory; null if the command must work from any folder. */
   readonly folder: string | null
-  /** The folders in which a shell looks for commands. */
+  /** The value of PATH. */
   readonly path: string
 }
 
 /**
- * A command line as it works from here: `splitbrain` alone is one only where it is installed. For people at this terminal; what is read elsewhere
- * keeps `splitbrain`.
+ * Replaces the leading `splitbrain` with a form that works in this terminal, such as `npx splitbrain`. Do not use it for text that is read
+ * elsewhere.
  */
-export function toType(command: string, call: Call = thisCall()): string {
-  return command.replace(/^splitbrain(?= |$)/, () => programOf(call))
+export function commandHint(command: string, invocation: ProcessInvocation = currentInvocation()): string {
+  return command.replace(/^splitbrain(?= |$)/, () => programOf(invocation))
 }
 
-/** The same for another terminal, which stands in a folder of its own. */
-export function toTypeElsewhere(command: string, call: Call = thisCall()): string {
-  return toType(command, { ...call, folder: null })
+/** Like `commandHint`, for another terminal whose working directory is unknown. */
+export function commandHintForAnyFolder(command: string, invocation: ProcessInvocation = currentInvocation()): string {
+  return commandHint(command, { ...invocation, folder: null })
 }
 
-/** For below a text full of examples: how `splitbrain` is typed here. Empty where that is the word itself. */
-export function typedHere(call: Call = thisCall()): string {
-  const typed = toType('splitbrain', call)
+/** Returns a footer for help texts that says how to invoke `splitbrain` here; empty if the plain name works. */
+export function invocationNote(invocation: ProcessInvocation = currentInvocation()): string {
+  const typed = commandHint('splitbrain', invocation)
   return typed === 'splitbrain' ? '' : `\nHere you type ${typed} instead of splitbrain.`
 }
 
-function thisCall(): Call {
-  return { script: process.argv[1] ?? '', folder: folderHere(), path: process.env.PATH ?? '' }
+function currentInvocation(): ProcessInvocation {
+  return { script: process.argv[1] ?? '', folder: currentFolder(), path: process.env.PATH ?? '' }
 }
 
-/** Null where the folder was deleted: then the program is named by its whole path. */
-function folderHere(): string | null {
+/** Returns null if the working directory was deleted. The program is then named by its absolute path. */
+function currentFolder(): string | null {
   try {
     return process.cwd()
   } catch {
@@ -42,21 +43,21 @@ function folderHere(): string | null {
   }
 }
 
-function programOf({ script, folder, path }: Call): string {
+function programOf({ script, folder, path }: ProcessInvocation): string {
   const from = dirname(script)
-  // A program of somebody else's that uses the package.
+  // The script is a third-party program that imports the package.
   if (!/^splitbrain(\.js)?$/.test(basename(script))) return 'splitbrain'
   const packaged = from.endsWith('/node_modules/.bin')
-  // What npx fetched by itself it finds from everywhere, what a project has only from inside it.
+  // A package in npx's own cache works from any folder; a project's dependency only inside that project.
   if (packaged && (folder !== null || from.includes('/_npx/'))) return 'npx splitbrain'
-  // npx puts a project's folder into the path, but only for what it starts.
+  // npx adds a project's bin folder to PATH only for its child process, so that entry does not count.
   if (!packaged && basename(script) === 'splitbrain' && path.split(':').some((entry) => entry.replace(/(?<=.)\/+$/, '') === from))
     return 'splitbrain'
-  const near = folder === null ? script : relative(folder, script)
-  return `node ${quoted(near.length < script.length ? near : script)}`
+  const relativePath = folder === null ? script : relative(folder, script)
+  return `node ${shellQuote(relativePath.length < script.length ? relativePath : script)}`
 }
 
-/** As a shell takes it for one word. */
-export function quoted(word: string): string {
+/** Quotes a word for a POSIX shell, if needed. */
+export function shellQuote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
 }

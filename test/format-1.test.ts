@@ -9,11 +9,11 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { checkHistoryFile } from '../src/check/check-file.ts'
 import { loadHistory } from '../src/history/read.ts'
 import { NodeDisk } from '../src/host/disk.ts'
-import { SOUND_DISK } from '../src/host/ipc.ts'
+import { NO_DISK_FAULT } from '../src/host/ipc.ts'
 import { parseLab } from '../src/lab/language/lab-file.ts'
 import { readProgress } from '../src/lab/play/progress.ts'
 import type { Machine } from '../src/machine/contract.ts'
-import { seeded } from '../src/machine/random.ts'
+import { seededRandom } from '../src/machine/random.ts'
 import { findMode, modes } from '../src/modes/registry.ts'
 import { recoverStream } from '../src/node/recovery.ts'
 import { readRecording } from '../src/report/recording/recording.ts'
@@ -32,7 +32,7 @@ function startOn(mode: 'raft' | 'dynamo', id: string): Machine {
   const disk = new NodeDisk({
     dataDir,
     sync: 'always',
-    fault: SOUND_DISK,
+    fault: NO_DISK_FAULT,
     onStored: () => {},
     onFailure: (failure) => expect.fail(failure.message),
   })
@@ -40,7 +40,7 @@ function startOn(mode: 'raft' | 'dynamo', id: string): Machine {
   disk.stop()
   const [log, bulk] = (['log', 'bulk'] as const).map((stream) => recoverStream(stream, stored[stream], crc32))
   expect([log?.tornBytes, bulk?.tornBytes]).toEqual([0, 0])
-  const machine = findMode(mode)?.createNode({ id, members: NODES, settings: {}, bug: 'none', random: seeded(id) })
+  const machine = findMode(mode)?.createNode({ id, members: NODES, settings: {}, bug: 'none', random: seededRandom(id) })
   if (machine === undefined) return expect.fail(`no mode ${mode}`)
   const inputs = [{ kind: 'start', log: log?.records ?? [], bulk: bulk?.records ?? [], lostDisk: false, incarnation: 9 } as const]
   machine.step({ nowUs: 1_000_000, wallMs: 0, inputs })

@@ -1,11 +1,11 @@
-/** Things measured in turn on a machine that others use too. */
+/** Measures several systems in interleaved time slices, so that noise on a shared machine affects all of them alike. */
 
-/** Parts of a round's half: odd, so that the median is one of them. */
+/** Time slices per system and round. The number is odd, so that the median is an actual sample. */
 export const SLICES = 5
-const MOST_TRIES = 20
+const MAX_TRIES = 20
 
-/** Relates first to second, round by round. */
-export async function alternate<T>(
+/** Measures two systems and returns their results and the ratio of first to second, per round. */
+export async function compareInterleaved<T>(
   rounds: number,
   first: () => Promise<T>,
   second: () => Promise<T>,
@@ -13,37 +13,37 @@ export async function alternate<T>(
   slices = SLICES,
 ) {
   const sides = [first, second].map((measure) => async () => read(await measure()))
-  const [firsts = [], seconds = []] = await inTurns(rounds, sides, slices)
+  const [firsts = [], seconds = []] = await measureInterleaved(rounds, sides, slices)
   return { first: firsts, second: seconds, ratios: ratios(firsts, seconds) }
 }
 
 /**
- * Figures of each side, one a round. Within a round all are measured in slices, in turn and with who begins swapped, and the median
- * slice stands for each: what another program does to the machine for a moment hits a slice, not the round.
+ * Returns one result per system and round: the median of its slices. The systems alternate within a round and swap their order, so a short
+ * burst of outside load spoils only one slice.
  */
-export async function inTurns(rounds: number, sides: readonly (() => Promise<number>)[], slices = SLICES): Promise<number[][]> {
-  const figures = sides.map((): number[] => [])
+export async function measureInterleaved(rounds: number, sides: readonly (() => Promise<number>)[], slices = SLICES): Promise<number[][]> {
+  const results = sides.map((): number[] => [])
   for (let round = 0; round < rounds; round++) {
     const measured = sides.map((): number[] => [])
     for (let slice = 0; slice < slices; slice++) {
-      const turns = [...sides.entries()]
-      for (const [i, side] of slice % 2 === 0 ? turns : turns.reverse()) measured[i]?.push(await sampled(side))
+      const order = [...sides.entries()]
+      for (const [i, side] of slice % 2 === 0 ? order : order.reverse()) measured[i]?.push(await measureWithRetry(side))
     }
-    for (const [i, values] of measured.entries()) figures[i]?.push(median(values))
+    for (const [i, values] of measured.entries()) results[i]?.push(median(values))
   }
-  return figures
+  return results
 }
 
 export function ratios(first: readonly number[], second: readonly number[]): number[] {
   return first.map((value, i) => value / (second[i] ?? Number.NaN))
 }
 
-/** On a machine so busy that a slice carried nothing, the slice is measured again, a few times. */
-async function sampled(measure: () => Promise<number>): Promise<number> {
+/** Repeats a slice that carried no traffic, which happens on a very busy machine. */
+async function measureWithRetry(measure: () => Promise<number>): Promise<number> {
   for (let tries = 1; ; tries++) {
-    const figure = await measure()
-    if (Number.isFinite(figure) && figure > 0) return figure
-    if (tries === MOST_TRIES) throw new Error(`${MOST_TRIES} slices in a row carried no traffic: the machine is too busy to measure`)
+    const value = await measure()
+    if (Number.isFinite(value) && value > 0) return value
+    if (tries === MAX_TRIES) throw new Error(`${MAX_TRIES} slices in a row carried no traffic: the machine is too busy to measure`)
   }
 }
 

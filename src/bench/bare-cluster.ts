@@ -1,10 +1,10 @@
 /**
- * The floor under a replicated put: what this machine takes for the messages and the syncs alone. Node processes started as the
- * lab starts its own (same flags), endpoints on the same shim, and of a put only what no store of that shape can leave out: client to
- * coordinator or leader, from there to the replicas, an append and a shared fdatasync on each, the replicas' acknowledgements, the answer
- * when enough copies are durable. Frames of one turn share a datagram, and syncs are shared, as in the
- * real node. Not in it: checksums, encoding, clocks and contexts, the store itself, hints, failure detection, gossip, retries, the
- * recording of a history. So nothing of the same shape can be faster here, and what a mode costs is its distance from it.
+ * The baseline of the benchmarks: a minimal replicated store that only sends the messages and does the fsyncs that any such store needs.
+ * Its processes use the same flags and the same shim as real nodes.
+ *
+ * A put goes from the client to a coordinator or leader and on to the replicas. Each appends it and calls fdatasync, and the client gets
+ * its reply once a quorum is durable. As in a real node, frames share datagrams and appends share a sync. There are no checksums, encoding,
+ * vector clocks, data store, hints, failure detection, gossip, retries or history, so a mode's overhead is its distance from this baseline.
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -13,24 +13,27 @@ import { nodeFlags } from '../cluster/launcher.ts'
 import { processStarter, type StartedProcess } from '../cluster/start-process.ts'
 import { bundlePath } from '../host/bundles.ts'
 import type { Run } from '../lab/run/run.ts'
-import type { BareClientsAsk, BareNodeConfig, BarePut, BareResult } from './bare-protocol.ts'
-import { scratchFolder } from './scratch-folder.ts'
+import type { BaselineClientsRequest, BaselineNodeConfig, BaselineResult, PutProfile } from './bare-protocol.ts'
+import { createScratchFolder } from './scratch-folder.ts'
 
-export interface BareCluster {
+export interface BaselineCluster {
   readonly pids: readonly number[]
-  /** Puts by this many clients in a closed loop. */
-  run(clients: number, ms: number): Promise<BareResult>
+  run(clients: number, ms: number): Promise<BaselineResult>
   close(): Promise<void>
 }
 
-/** Its endpoints are `f1…` and `g1…` on the run's shim; its processes are run as those of its mode. */
-export async function openBareCluster({ mode, shim }: Pick<Run, 'mode' | 'shim'>, put: BarePut, clients: number): Promise<BareCluster> {
+/** Starts baseline nodes `f1…` and clients `g1…` on the run's shim, with the V8 flags of the run's mode. */
+export async function openBaselineCluster(
+  { mode, shim }: Pick<Run, 'mode' | 'shim'>,
+  put: PutProfile,
+  clients: number,
+): Promise<BaselineCluster> {
   const start = await processStarter()
-  const folder = scratchFolder()
+  const folder = createScratchFolder()
   const processes: StartedProcess[] = []
   const thread = new Worker(bundlePath('bare.js'), { name: 'bare-clients', execArgv: [] })
   const close = async (): Promise<void> => {
-    for (const one of processes) one.kill('SIGKILL')
+    for (const child of processes) child.kill('SIGKILL')
     await thread.terminate()
     folder.remove()
   }
@@ -39,9 +42,9 @@ export async function openBareCluster({ mode, shim }: Pick<Run, 'mode' | 'shim'>
     await Promise.all(
       ports.map(async (_, i) => {
         const replicas = Array.from({ length: put.replicas }, (_, step) => ports[(i + 1 + step) % put.nodes] ?? 0)
-        const config: BareNodeConfig = { file: join(folder.path, `f${i + 1}`), put, replicas }
+        const config: BaselineNodeConfig = { file: join(folder.path, `f${i + 1}`), put, replicas }
         const child = start([process.execPath, ...nodeFlags(mode), bundlePath('bare.js'), JSON.stringify(config)], {
-          // As the lab's nodes: Linux gives each session its share of a busy machine, and one that holds all processes is much faster.
+          // Use one session per process, like the lab's nodes. Linux shares a busy machine among sessions, so this affects the result.
           detached: true,
           stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
           env: process.env,
@@ -51,24 +54,24 @@ export async function openBareCluster({ mode, shim }: Pick<Run, 'mode' | 'shim'>
         await shim.attach(`f${i + 1}`, port)
       }),
     )
-    const real = await ask<number[]>(thread, { type: 'open', clients, put })
-    for (const [i, port] of real.entries()) {
+    const realPorts = await callWorker<number[]>(thread, { type: 'open', clients, put })
+    for (const [i, port] of realPorts.entries()) {
       await shim.open(`g${i + 1}`)
       await shim.attach(`g${i + 1}`, port)
     }
-    const entrances = ports.slice(0, put.entrances)
+    const entryPorts = ports.slice(0, put.entrances)
     const pids = processes.flatMap(({ pid }) => pid ?? [])
-    return { pids, run: (count, ms) => ask<BareResult>(thread, { type: 'run', nodes: entrances, clients: count, ms }), close }
+    return { pids, run: (count, ms) => callWorker<BaselineResult>(thread, { type: 'run', nodes: entryPorts, clients: count, ms }), close }
   } catch (error) {
     await close()
     throw error
   }
 }
 
-/** One ask at a time. `once` rejects when the thread fails. */
-async function ask<T>(worker: Worker, message: BareClientsAsk): Promise<T> {
-  const answered = once(worker, 'message')
+/** Sends one request to the worker and awaits the reply. Rejects if the worker fails. Calls must not overlap. */
+async function callWorker<T>(worker: Worker, message: BaselineClientsRequest): Promise<T> {
+  const replied = once(worker, 'message')
   worker.postMessage(message)
-  const [answer] = await answered
-  return answer as T
+  const [reply] = await replied
+  return reply as T
 }

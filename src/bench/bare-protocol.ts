@@ -1,25 +1,27 @@
-/** What the bare store of `bare-cluster.ts` says: frames side by side in a datagram, `length u16 · kind u8 · id u32 · filling`. */
-import { MAX_DATAGRAM } from '../node/envelope.ts'
+/** The wire format of the baseline store. A datagram holds several frames, each `length u16 · kind u8 · id u32 · padding`. */
+import { MAX_DATAGRAM_BYTES } from '../node/envelope.ts'
 
 export type FrameKind = 'put' | 'replicate' | 'ack' | 'done'
 
-/** What a store cannot leave out of a put. Sizes are as the mode's messages and log records have them in the mean, so that both sides carry as much. */
-export interface BarePut {
+/**
+ * The minimum work of a put in one mode. Sizes are the means of that mode's messages and log records, so the baseline moves as many bytes.
+ */
+export interface PutProfile {
   readonly nodes: number
-  /** Clients put to any of the first so many. */
+  /** Number of nodes that accept puts from clients, counted from the first node. */
   readonly entrances: number
-  /** So many others get a copy. */
+  /** Number of other nodes that receive a copy. */
   readonly replicas: number
-  /** Durable copies that a put waits for, that of the node which was asked among them. */
+  /** Number of durable copies that a put waits for, including the coordinator's. */
   readonly quorum: number
-  /** An acknowledgement speaks for all that came before it, as in a log: one a sync. Else each copy has its own. */
+  /** Whether acknowledgements are cumulative, one per fsync, as in a replicated log. Otherwise each copy is acknowledged separately. */
   readonly inOrder: boolean
   readonly frameBytes: Readonly<Record<FrameKind, number>>
   readonly recordBytes: number
 }
 
-/** N=3 and W=2. A put is 739 bytes in all. */
-export const DYNAMO_PUT: BarePut = {
+/** Dynamo with N=3 and W=2. A put moves 739 bytes in total. */
+export const DYNAMO_PUT: PutProfile = {
   nodes: 5,
   entrances: 5,
   replicas: 2,
@@ -29,8 +31,8 @@ export const DYNAMO_PUT: BarePut = {
   recordBytes: 175,
 }
 
-/** Five members and one leader; values of 64 bytes. With 32 clients a put is 740 bytes in all. */
-export const RAFT_PUT: BarePut = {
+/** Raft with five members and 64-byte values. With 32 clients a put moves 740 bytes in total. */
+export const RAFT_PUT: PutProfile = {
   nodes: 5,
   entrances: 1,
   replicas: 4,
@@ -42,33 +44,32 @@ export const RAFT_PUT: BarePut = {
 
 const KINDS: readonly FrameKind[] = ['put', 'replicate', 'ack', 'done']
 
-/** Of one bare node process: its one argument, as JSON. */
-export interface BareNodeConfig {
+/** The configuration of a baseline node process, passed as a JSON argument. */
+export interface BaselineNodeConfig {
   readonly file: string
-  readonly put: BarePut
-  /** Virtual ports of the two nodes it replicates to. */
+  readonly put: PutProfile
+  /** Virtual ports of the nodes that this node replicates to. */
   readonly replicas: readonly number[]
 }
 
-/** To the thread of the bare clients. */
-export type BareClientsAsk =
-  | { readonly type: 'open'; readonly clients: number; readonly put: BarePut }
+export type BaselineClientsRequest =
+  | { readonly type: 'open'; readonly clients: number; readonly put: PutProfile }
   | { readonly type: 'run'; readonly nodes: readonly number[]; readonly clients: number; readonly ms: number }
 
-export interface BareResult {
+export interface BaselineResult {
   readonly puts: number
   readonly seconds: number
   readonly p50Ms: number
 }
 
-/** Collects frames by destination and puts those of one turn into as few datagrams as hold them. */
-export class FrameBox {
-  readonly #sizes: BarePut['frameBytes']
+/** Batches the frames of one event-loop turn by destination, into as few datagrams as possible. */
+export class FrameBatcher {
+  readonly #sizes: PutProfile['frameBytes']
   readonly #send: (bytes: Uint8Array, port: number) => void
-  readonly #waiting = new Map<number, Uint8Array[]>()
+  readonly #pending = new Map<number, Uint8Array[]>()
   #scheduled = false
 
-  constructor({ frameBytes }: BarePut, send: (bytes: Uint8Array, port: number) => void) {
+  constructor({ frameBytes }: PutProfile, send: (bytes: Uint8Array, port: number) => void) {
     this.#sizes = frameBytes
     this.#send = send
   }
@@ -78,8 +79,8 @@ export class FrameBox {
     frame.writeUInt16LE(frame.length, 0)
     frame[2] = KINDS.indexOf(kind)
     frame.writeUInt32LE(id, 3)
-    const frames = this.#waiting.get(port)
-    if (frames === undefined) this.#waiting.set(port, [frame])
+    const frames = this.#pending.get(port)
+    if (frames === undefined) this.#pending.set(port, [frame])
     else frames.push(frame)
     if (this.#scheduled) return
     this.#scheduled = true
@@ -88,11 +89,11 @@ export class FrameBox {
 
   #flush(): void {
     this.#scheduled = false
-    for (const [port, frames] of this.#waiting) {
+    for (const [port, frames] of this.#pending) {
       let batch: Uint8Array[] = []
       let size = 0
       for (const frame of frames) {
-        if (size + frame.length > MAX_DATAGRAM) {
+        if (size + frame.length > MAX_DATAGRAM_BYTES) {
           this.#send(Buffer.concat(batch), port)
           batch = []
           size = 0
@@ -102,13 +103,13 @@ export class FrameBox {
       }
       this.#send(Buffer.concat(batch), port)
     }
-    this.#waiting.clear()
+    this.#pending.clear()
   }
 }
 
-export function readFrames(bytes: Buffer, hear: (kind: FrameKind, id: number) => void): void {
+export function readFrames(bytes: Buffer, onFrame: (kind: FrameKind, id: number) => void): void {
   for (let at = 0; at + 7 <= bytes.length; at += Math.max(7, bytes.readUInt16LE(at))) {
     const kind = KINDS[bytes[at + 2] ?? 0]
-    if (kind !== undefined) hear(kind, bytes.readUInt32LE(at + 3))
+    if (kind !== undefined) onFrame(kind, bytes.readUInt32LE(at + 3))
   }
 }

@@ -1,9 +1,12 @@
-/** `splitbrain bench start|failover|shim|floor|raft|dynamo|sharded|jobs|nodes|screen`: measures, prints, promises nothing. */
+/**
+ * The command `splitbrain bench start|failover|shim|floor|raft|dynamo|sharded|jobs|nodes|screen`. It prints measurements and enforces no
+ * thresholds.
+ */
 import { UsageError } from '../lab/usage-error.ts'
-import { benchDrawing } from './drawing.ts'
+import { benchRendering } from './drawing.ts'
 import { benchDynamo } from './dynamo.ts'
 import { benchFailover } from './failover.ts'
-import { benchFloor } from './floor.ts'
+import { benchWriteThroughput } from './floor.ts'
 import { benchJobs } from './jobs.ts'
 import { benchNodes } from './nodes.ts'
 import { benchRaft } from './raft.ts'
@@ -19,13 +22,17 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   failover: benchFailover,
   shim: async (print) => {
     const shim = await benchShim()
-    print(`shim      with rules against a bare relay: ${two(shim.againstBare)} (rounds ${shim.againstBareRounds.map(two).join(' ')})`)
+    print(
+      `shim      with rules against a bare relay: ${formatRatio(shim.againstBare)} (rounds ${shim.againstBareRounds.map(formatRatio).join(' ')})`,
+    )
     print(`          ${Math.round(shim.shimRoundTripsPerSecond)} against ${Math.round(shim.bareRoundTripsPerSecond)} round trips a second`)
-    const drawing = await benchDrawing()
-    print(`          p99 with the full screen against --plain: ${two(drawing.ratio)} (rounds ${drawing.ratios.map(two).join(' ')})`)
-    print(`          ${two(drawing.drawnP99Ms)} against ${two(drawing.plainP99Ms)} ms, in a lab under load`)
+    const drawing = await benchRendering()
+    print(
+      `          p99 with the full screen against --plain: ${formatRatio(drawing.ratio)} (rounds ${drawing.ratios.map(formatRatio).join(' ')})`,
+    )
+    print(`          ${formatRatio(drawing.drawnP99Ms)} against ${formatRatio(drawing.plainP99Ms)} ms, in a lab under load`)
   },
-  floor: benchFloor,
+  floor: benchWriteThroughput,
   raft: benchRaft,
   dynamo: benchDynamo,
   sharded: benchSharded,
@@ -34,9 +41,9 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   screen: (print) => benchScreen(print),
 }
 
-const two = (ratio: number): string => ratio.toFixed(2)
+const formatRatio = (ratio: number): string => ratio.toFixed(2)
 
-/** Runs the named ones, or all. Answers the exit code; rejects with UsageError for a name there is not. */
+/** Runs the named benchmarks, or all if none is named, and returns the exit code. Rejects with UsageError for an unknown name. */
 export async function runBench(names: readonly string[], print: Print): Promise<number> {
   const unknown = names.find((name) => !(name in BENCHES))
   if (unknown !== undefined) {

@@ -1,22 +1,21 @@
-/** Clients that ask again as soon as they are answered. Every store of a bench is asked by the same loop. */
+/** A closed-loop load: each client sends its next request as soon as it has a reply. All benchmarked stores use this loop. */
 import { performance } from 'node:perf_hooks'
 
-/** What was answered within the time of a run. */
-export interface LoopResult {
-  /** Those answered ok. */
+export interface ClosedLoopResult {
+  /** Number of operations that succeeded. */
   readonly answered: number
   readonly seconds: number
   readonly p50Ms: number
   readonly notOk: number
 }
 
-/** Each of `ask` is one client's next operation, and answers whether it went well. Resolves when the last ones are answered too. */
-export async function closedLoop(ask: readonly (() => Promise<boolean>)[], ms: number): Promise<LoopResult> {
+/** Each function in `clients` performs one operation and returns whether it succeeded. Resolves when the last operations have completed. */
+export async function runClosedLoop(clients: readonly (() => Promise<boolean>)[], ms: number): Promise<ClosedLoopResult> {
   const latencies: number[] = []
   let notOk = 0
   let running = true
   const startMs = performance.now()
-  const loops = ask.map(async (next) => {
+  const loops = clients.map(async (next) => {
     while (running) {
       const begunMs = performance.now()
       const ok = await next()

@@ -1,52 +1,52 @@
 /**
- * What drawing costs whoever crosses the relay: one lab under load, now with its full screen and now without, as `--plain` has it. Two
- * endpoints beside its nodes ping each other all the while.
+ * Measures how much rendering the TUI delays traffic through the relay. Two extra endpoints ping each other in a lab under load, with and
+ * without the TUI.
  */
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Lab } from '../lab/lab.ts'
 import { openLabFor } from '../lab/open.ts'
-import { Closers } from '../lab/run/closers.ts'
+import { CleanupStack } from '../lab/run/closers.ts'
 import type { LabPort } from '../ui/lab-port.ts'
 import { styleFromEnvironment } from '../ui/look.ts'
 import { LabScreen } from '../ui/screen/lab-screen.ts'
-import { LiveSource } from '../ui/screen/live-source.ts'
+import { LiveSceneSource } from '../ui/screen/live-source.ts'
 import { views } from '../ui/screen/views/index.ts'
 import type { Terminal } from '../ui/terminal.ts'
-import { alternate, median } from './alternate.ts'
+import { compareInterleaved, median } from './alternate.ts'
 import { openRelayTraffic } from './relay-traffic.ts'
-import { scratchFolder } from './scratch-folder.ts'
+import { createScratchFolder } from './scratch-folder.ts'
 
-export interface DrawingBench {
-  /** Median over the rounds of a round trip's p99 with the screen to that without; lower is better, 1 costs nothing. */
+export interface RenderingBench {
+  /** Median over the rounds of the p99 round trip with the TUI, divided by that without it. 1 means no overhead. */
   readonly ratio: number
   readonly ratios: readonly number[]
   readonly drawnP99Ms: number
   readonly plainP99Ms: number
-  /** Bytes that the screens wrote: without any, nothing was drawn. */
+  /** Bytes that the TUI wrote. Zero means that nothing was rendered. */
   readonly bytes: number
 }
 
-export interface DrawingBenchOptions {
+export interface RenderingBenchOptions {
   readonly rounds?: number
-  /** How long a slice measures, milliseconds. */
+  /** Duration of one time slice. */
   readonly ms?: number
 }
 
 const ENDPOINTS = ['x1', 'x2']
 const PINGS_PER_SECOND = 1_000
 const LOAD = 'load start rate=200/s'
-/** The first frames of a screen are drawn by cold code. */
-const WARMING_MS = 300
+/** The first frames are rendered before the JIT compiler has warmed up, and are not measured. */
+const WARM_UP_MS = 300
 
 /** Takes about a minute with the defaults. */
-export async function benchDrawing({ rounds = 5, ms = 1_000 }: DrawingBenchOptions = {}): Promise<DrawingBench> {
-  const closers = new Closers()
+export async function benchRendering({ rounds = 5, ms = 1_000 }: RenderingBenchOptions = {}): Promise<RenderingBench> {
+  const closers = new CleanupStack()
   try {
-    const folder = scratchFolder()
+    const folder = createScratchFolder()
     closers.push(() => folder.remove())
-    const terminal = new Nowhere()
+    const terminal = new NullTerminal()
     closers.push(() => terminal.close())
     const traffic = await openRelayTraffic(ENDPOINTS.length)
     closers.push(() => traffic.close())
@@ -60,12 +60,12 @@ export async function benchDrawing({ rounds = 5, ms = 1_000 }: DrawingBenchOptio
       if (status !== 'ok') throw new Error(text ?? status)
     }
     const measure = async () => {
-      await pause(WARMING_MS)
+      await pause(WARM_UP_MS)
       return traffic.run(ports, PINGS_PER_SECOND, ms)
     }
-    const drawn = (): ReturnType<typeof measure> => onScreen(lab, terminal, measure)
+    const drawn = (): ReturnType<typeof measure> => withScreen(lab, terminal, measure)
     for (const warm of [drawn, measure]) await warm()
-    const p99 = await alternate(rounds, drawn, measure, (result) => result.p99Ms)
+    const p99 = await compareInterleaved(rounds, drawn, measure, (result) => result.p99Ms)
     return {
       ratio: median(p99.ratios),
       ratios: p99.ratios,
@@ -78,16 +78,16 @@ export async function benchDrawing({ rounds = 5, ms = 1_000 }: DrawingBenchOptio
   }
 }
 
-/** The screen that a person has, before this lab for as long as `work` takes. */
-async function onScreen<T>(lab: Lab, terminal: Terminal, work: () => Promise<T>): Promise<T> {
-  const port = new Lent(lab)
+/** Shows the real TUI for this lab while `work` runs. */
+async function withScreen<T>(lab: Lab, terminal: Terminal, work: () => Promise<T>): Promise<T> {
+  const port = new BorrowedLab(lab)
   const now = (): number => performance.now()
   let failed: (error: unknown) => void = () => {}
-  const undrawable = new Promise<never>((_, reject) => {
+  const renderFailure = new Promise<never>((_, reject) => {
     failed = reject
   })
   const screen = new LabScreen(port, terminal, {
-    source: new LiveSource(port, now),
+    source: new LiveSceneSource(port, now),
     history: [],
     style: styleFromEnvironment({ TERM: 'xterm-256color' }),
     locals: new Map(),
@@ -100,17 +100,17 @@ async function onScreen<T>(lab: Lab, terminal: Terminal, work: () => Promise<T>)
   })
   const ended = screen.run()
   try {
-    return await Promise.race([work(), undrawable])
+    return await Promise.race([work(), renderFailure])
   } finally {
     screen.leave(0)
     await ended
   }
 }
 
-/** A lab that outlives its screen. */
-class Lent implements LabPort {
+/** Wraps a lab so that closing the TUI does not close the lab. */
+class BorrowedLab implements LabPort {
   readonly #lab: Lab
-  readonly #unlisten: (() => void)[] = []
+  readonly #unsubscribers: (() => void)[] = []
 
   constructor(lab: Lab) {
     this.#lab = lab
@@ -125,7 +125,7 @@ class Lent implements LabPort {
   }
 
   on(...args: Parameters<LabPort['on']>): void {
-    this.#unlisten.push(this.#lab.on(...args))
+    this.#unsubscribers.push(this.#lab.on(...args))
   }
 
   complete(line: string, cursor: number) {
@@ -133,12 +133,11 @@ class Lent implements LabPort {
   }
 
   async close(): Promise<void> {
-    for (const unlisten of this.#unlisten) unlisten()
+    for (const unsubscribe of this.#unsubscribers) unsubscribe()
   }
 }
 
-/** A terminal that takes everything and that nobody looks at. */
-class Nowhere implements Terminal {
+class NullTerminal implements Terminal {
   readonly size = { columns: 120, rows: 40 }
   readonly ready = true
   readonly #file = openSync('/dev/null', 'w')

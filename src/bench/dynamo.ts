@@ -1,98 +1,98 @@
-/** What Dynamo mode costs over the messages and syncs that no such store can leave out (bare-cluster.ts), in turn on one machine and shim. */
+/** Compares the throughput and latency of Dynamo mode with the baseline store, interleaved on one machine and one shim. */
 import { Lab } from '../lab/lab.ts'
-import { runOptions } from '../lab/open.ts'
-import { alternate, median } from './alternate.ts'
-import { type BareCluster, openBareCluster } from './bare-cluster.ts'
+import { runOptionsOf } from '../lab/open.ts'
+import { compareInterleaved, median } from './alternate.ts'
+import { type BaselineCluster, openBaselineCluster } from './bare-cluster.ts'
 import { DYNAMO_PUT } from './bare-protocol.ts'
-import { openPutLoad, type PutLoad } from './put-load.ts'
-import { scratchFolder } from './scratch-folder.ts'
-import { warmed } from './warm.ts'
+import { type KvLoad, openKvLoad } from './put-load.ts'
+import { createScratchFolder } from './scratch-folder.ts'
+import { warmUp } from './warm.ts'
 
 export interface DynamoBenchOptions {
   readonly mode?: string
   readonly rounds?: number
   readonly slices?: number
-  /** How long a slice measures, milliseconds. */
+  /** Duration of one time slice. */
   readonly ms?: number
 }
 
 export interface DynamoBench {
-  /** Puts a second by 64 clients: the mode's, the floor's, and the one in parts of the other, medians over the rounds. */
+  /** Puts per second with 64 clients: Dynamo mode, the baseline, and their ratio. Medians over the rounds. */
   readonly perSecond: number
   readonly barePerSecond: number
   readonly ratio: number
   readonly ratios: readonly number[]
-  /** One client's median put, and how much longer it is than the floor's. */
+  /** Median put latency with one client: Dynamo mode, the baseline, and their difference. */
   readonly p50Ms: number
   readonly bareP50Ms: number
   readonly overMs: number
-  /** Of all real puts, those that were not answered ok. */
+  /** Number of puts in Dynamo mode that did not succeed. */
   readonly notOk: number
 }
 
 const NODES = 5
 const CLIENTS = 64
-/** Each client has so many of its own, as many as its session remembers contexts of: what is measured is a put, not a pile of siblings. */
+/** Keys per client. A session remembers this many version contexts, so no put creates siblings. */
 const KEYS = 1_000
 
 interface Sample {
   readonly perSecond: number
   readonly p50Ms: number
-  /** None of the floor's: it asks once, and what the network lost is no answer of a store. */
+  /** Number of failed puts. Always 0 for the baseline, where a lost datagram is not a store's error. */
   readonly notOk: number
 }
 
-/** The default cluster: 5 nodes, N=3, W=2, each replica durable before it acknowledges. Takes about two minutes with the defaults. */
+/** Measures the default cluster: 5 nodes, N=3, W=2, fsync before each acknowledgement. Takes about two minutes with the defaults. */
 export async function measureDynamo({
   mode = 'dynamo',
   rounds = 3,
   slices = 3,
   ms = 2_000,
 }: DynamoBenchOptions = {}): Promise<DynamoBench> {
-  const folder = scratchFolder()
-  const lab = await Lab.open(runOptions({ mode, nodes: NODES, baseDir: folder.path }))
-  let bare: BareCluster | null = null
-  let puts: PutLoad | null = null
+  const folder = createScratchFolder()
+  const lab = await Lab.open(runOptionsOf({ mode, nodes: NODES, baseDir: folder.path }))
+  let bare: BaselineCluster | null = null
+  let puts: KvLoad | null = null
   try {
-    const floor = await openBareCluster(lab.run, DYNAMO_PUT, CLIENTS)
-    bare = floor
+    const baseline = await openBaselineCluster(lab.run, DYNAMO_PUT, CLIENTS)
+    bare = baseline
     const healthy = await lab.do('expect healthy within 20s')
     if (healthy.status !== 'ok') throw new Error(healthy.text ?? healthy.status)
-    const load = await openPutLoad(lab, CLIENTS, KEYS)
+    const load = await openKvLoad(lab, CLIENTS, KEYS)
     puts = load
-    const real = (clients: number) => (): Promise<Sample> => realPuts(load, clients, ms)
-    const least = (clients: number) => (): Promise<Sample> => barePuts(floor, clients, ms)
+    const real = (clients: number) => (): Promise<Sample> => dynamoPuts(load, clients, ms)
+    const baselineRun = (clients: number) => (): Promise<Sample> => baselinePuts(baseline, clients, ms)
     let notOk = 0
-    const counted =
+    const countingErrors =
       (read: (sample: Sample) => number) =>
       (sample: Sample): number => {
         notOk += sample.notOk
         return read(sample)
       }
-    for (const warm of [real(CLIENTS), least(CLIENTS)]) await warmed(async () => (await warm()).perSecond)
-    const many = await alternate(
+    for (const warm of [real(CLIENTS), baselineRun(CLIENTS)]) await warmUp(async () => (await warm()).perSecond)
+    const throughput = await compareInterleaved(
       rounds,
       real(CLIENTS),
-      least(CLIENTS),
-      counted(({ perSecond }) => perSecond),
+      baselineRun(CLIENTS),
+      countingErrors(({ perSecond }) => perSecond),
       slices,
     )
-    for (const warm of [real(1), least(1)]) await warmed(async () => (await warm()).perSecond)
-    const one = await alternate(
+    for (const warm of [real(1), baselineRun(1)]) await warmUp(async () => (await warm()).perSecond)
+    const latency = await compareInterleaved(
       rounds,
       real(1),
-      least(1),
-      counted(({ p50Ms }) => p50Ms),
+      baselineRun(1),
+      countingErrors(({ p50Ms }) => p50Ms),
       slices,
     )
     return {
-      perSecond: median(many.first),
-      barePerSecond: median(many.second),
-      ratio: median(many.ratios),
-      ratios: many.ratios,
-      p50Ms: median(one.first),
-      bareP50Ms: median(one.second),
-      overMs: median(one.first.map((first, i) => first - (one.second[i] ?? Number.NaN))),
+      perSecond: median(throughput.first),
+      barePerSecond: median(throughput.second),
+      ratio: median(throughput.ratios),
+      ratios: throughput.ratios,
+      p50Ms: median(latency.first),
+      bareP50Ms: median(latency.second),
+      overMs: median(latency.first.map((first, i) => first - (latency.second[i] ?? Number.NaN))),
       notOk,
     }
   } finally {
@@ -105,21 +105,23 @@ export async function measureDynamo({
 
 export async function benchDynamo(print: (line: string) => void): Promise<void> {
   const result = await measureDynamo()
-  const two = (value: number): string => value.toFixed(2)
+  const formatFixed = (value: number): string => value.toFixed(2)
   print(
-    `dynamo    puts at ${CLIENTS} clients, ${NODES} nodes, N=3 W=2, durable: ${two(result.ratio)} of the bare floor (rounds ${result.ratios.map(two).join(' ')})`,
+    `dynamo    puts at ${CLIENTS} clients, ${NODES} nodes, N=3 W=2, durable: ${formatFixed(result.ratio)} of the bare floor (rounds ${result.ratios.map(formatFixed).join(' ')})`,
   )
   print(`          ${Math.round(result.perSecond)} against ${Math.round(result.barePerSecond)} puts a second`)
-  print(`          one client's put: p50 ${two(result.p50Ms)} against ${two(result.bareP50Ms)} ms, ${two(result.overMs)} more`)
+  print(
+    `          one client's put: p50 ${formatFixed(result.p50Ms)} against ${formatFixed(result.bareP50Ms)} ms, ${formatFixed(result.overMs)} more`,
+  )
   if (result.notOk > 0) print(`          ${result.notOk} puts were not answered ok`)
 }
 
-async function realPuts(load: PutLoad, clients: number, ms: number): Promise<Sample> {
+async function dynamoPuts(load: KvLoad, clients: number, ms: number): Promise<Sample> {
   const { answered, seconds, p50Ms, notOk } = await load.run(clients, ms)
   return { perSecond: answered / seconds, p50Ms, notOk }
 }
 
-async function barePuts(floor: BareCluster, clients: number, ms: number): Promise<Sample> {
-  const { puts, seconds, p50Ms } = await floor.run(clients, ms)
+async function baselinePuts(baseline: BaselineCluster, clients: number, ms: number): Promise<Sample> {
+  const { puts, seconds, p50Ms } = await baseline.run(clients, ms)
   return { perSecond: puts / seconds, p50Ms, notOk: 0 }
 }

@@ -1,17 +1,17 @@
-/** The thread of etcd's clients, the counterpart of the mode's own (put-clients.ts): as many of them, each with a connection of its own. */
+/** Worker thread that runs the benchmark's etcd clients, each with its own connection. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../machine/assert.ts'
-import { type Random, seeded } from '../machine/random.ts'
-import { closedLoop } from './closed-loop.ts'
-import { type EtcdClientsData, type FromEtcdClients, PATHS, request, type ToEtcdClients } from './etcd-protocol.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
+import { runClosedLoop } from './closed-loop.ts'
+import { ETCD_METHOD_PATHS, type EtcdClientsData, encodeEtcdRequest, type FromEtcdClients, type ToEtcdClients } from './etcd-protocol.ts'
 import { GrpcConnection, methodHeaders } from './grpc-connection.ts'
-import type { PutOperation } from './put-protocol.ts'
+import type { BenchOperation } from './put-protocol.ts'
 
 const { clients, keys, valueBytes } = workerData as EtcdClientsData
 assert(parentPort !== null, 'the clients run in a worker thread')
 const port = parentPort
 
-const HEADERS = { put: methodHeaders(PATHS.put, 'localhost'), get: methodHeaders(PATHS.get, 'localhost') }
+const HEADERS = { put: methodHeaders(ETCD_METHOD_PATHS.put, 'localhost'), get: methodHeaders(ETCD_METHOD_PATHS.get, 'localhost') }
 
 class EtcdClient {
   readonly #id: string
@@ -21,7 +21,7 @@ class EtcdClient {
 
   constructor(id: string) {
     this.#id = id
-    this.#random = seeded(`puts/${id}`)
+    this.#random = seededRandom(`puts/${id}`)
   }
 
   async connect(to: number): Promise<void> {
@@ -29,23 +29,23 @@ class EtcdClient {
     this.#connection = await GrpcConnection.open(to)
   }
 
-  ask(f: PutOperation): Promise<boolean> {
+  send(f: BenchOperation): Promise<boolean> {
     assert(this.#connection !== null, 'connected before the first run')
     const key = `${this.#id}.${this.#random.between(1, keys)}`
     const value = f === 'put' ? `${this.#id}.${++this.#serial}`.padEnd(valueBytes, '.') : null
-    return this.#connection.call(HEADERS[f], request(key, value))
+    return this.#connection.call(HEADERS[f], encodeEtcdRequest(key, value))
   }
 }
 
-const all = Array.from({ length: clients }, (_, i) => new EtcdClient(`l${i + 1}`))
-let leader = 0
+const etcdClients = Array.from({ length: clients }, (_, i) => new EtcdClient(`l${i + 1}`))
+let leaderPort = 0
 
-port.on('message', async (asked: ToEtcdClients) => {
-  if (asked.port !== leader) await Promise.all(all.map((client) => client.connect(asked.port)))
-  leader = asked.port
-  const result: FromEtcdClients = await closedLoop(
-    all.slice(0, asked.clients).map((client) => () => client.ask(asked.f)),
-    asked.ms,
+port.on('message', async (message: ToEtcdClients) => {
+  if (message.port !== leaderPort) await Promise.all(etcdClients.map((client) => client.connect(message.port)))
+  leaderPort = message.port
+  const result: FromEtcdClients = await runClosedLoop(
+    etcdClients.slice(0, message.clients).map((client) => () => client.send(message.f)),
+    message.ms,
   )
   port.postMessage(result)
 })

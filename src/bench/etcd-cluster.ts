@@ -1,52 +1,52 @@
-/** Five members of etcd on this machine, as a measure for Raft mode: found where it is installed, started for the bench, ended with it. */
+/** Finds an installed etcd and runs a local cluster of it, for comparison with Raft mode. */
 import { once } from 'node:events'
 import { openSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
 import { processStarter, type StartedProcess } from '../cluster/start-process.ts'
-import { Watchdog } from '../cluster/watchdog.ts'
+import { OrphanWatchdog } from '../cluster/watchdog.ts'
 import { EnvironmentFailure } from '../host/failure.ts'
 import { LOOPBACK } from '../host/udp.ts'
 import { UsageError } from '../lab/usage-error.ts'
-import { scratchFolder } from './scratch-folder.ts'
+import { createScratchFolder } from './scratch-folder.ts'
 
-export interface Etcd {
+export interface EtcdBinary {
   readonly program: string
   readonly version: string
 }
 
 export interface EtcdCluster {
   readonly pids: readonly number[]
-  /** Client port of the member that leads. Waits for one, and rejects when there is none for long. */
+  /** Waits for a leader and returns its client port. Rejects after a timeout. */
   leader(): Promise<number>
   close(): Promise<void>
 }
 
-const VARIABLE = 'SPLITBRAIN_ETCD'
-const LED_WITHIN_MS = 30_000
-const LOOK_MS = 100
+const ETCD_ENV_VAR = 'SPLITBRAIN_ETCD'
+const LEADER_TIMEOUT_MS = 30_000
+const POLL_MS = 100
 
-/** Null where there is none. Throws UsageError when the variable names something else. */
-export function findEtcd(env: NodeJS.ProcessEnv = process.env): Etcd | null {
-  const named = env[VARIABLE]
-  const program = named ?? 'etcd'
+/** Returns null if etcd is not installed. Throws UsageError if SPLITBRAIN_ETCD names a program that is not etcd. */
+export function findEtcd(env: NodeJS.ProcessEnv = process.env): EtcdBinary | null {
+  const configured = env[ETCD_ENV_VAR]
+  const program = configured ?? 'etcd'
   const { failed, stdout } = execaSync(program, ['--version'], { reject: false, env: { PATH: env.PATH }, extendEnv: false })
   const version = failed ? undefined : /^etcd Version: (\S+)/m.exec(stdout)?.[1]
   if (version !== undefined) return { program, version }
-  if (named !== undefined) throw new UsageError(`${VARIABLE}=${named} is no etcd that starts`)
+  if (configured !== undefined) throw new UsageError(`${ETCD_ENV_VAR}=${configured} is no etcd that starts`)
   return null
 }
 
-/** With its own settings, but for those that name places. Rejects with EnvironmentFailure when it does not come up. */
-export async function startEtcd({ program }: Etcd, members: number): Promise<EtcdCluster> {
+/** Starts etcd with its default settings, except for paths and addresses. Rejects with EnvironmentFailure if it does not come up. */
+export async function startEtcd({ program }: EtcdBinary, members: number): Promise<EtcdCluster> {
   const start = await processStarter()
-  const folder = scratchFolder()
-  const watchdog = new Watchdog(start, () => {})
+  const folder = createScratchFolder()
+  const watchdog = new OrphanWatchdog(start, () => {})
   const running = new Map<number, StartedProcess>()
-  // Before the folder is removed, and by number: none of them outlives an interrupted bench.
+  // On exit, kill the members by pid before their folder is removed, so that none outlives an interrupted benchmark.
   const kill = (): void => {
-    for (const one of running.values()) one.kill('SIGKILL')
+    for (const member of running.values()) member.kill('SIGKILL')
   }
   process.prependOnceListener('exit', kill)
   const close = async (): Promise<void> => {
@@ -74,10 +74,10 @@ export async function startEtcd({ program }: Etcd, members: number): Promise<Etc
       }
       const child = start([program, ...Object.entries(options).map(([option, value]) => `--${option}=${value}`)], {
         cwd: folder.path,
-        // As the lab's nodes: Linux gives each session its share of a busy machine.
+        // Use one session per process, like the lab's nodes: Linux shares a busy machine among sessions.
         detached: true,
         stdio: ['ignore', 'ignore', openSync(join(folder.path, `${name}.log`), 'a')],
-        // None of the ETCD_ variables that someone may have set; on processors where it is not tested it wants to hear its own name.
+        // Do not inherit the user's ETCD_* variables. On an untested architecture etcd starts only with ETCD_UNSUPPORTED_ARCH.
         env: { PATH: process.env.PATH, ETCD_UNSUPPORTED_ARCH: process.arch },
       })
       const { pid } = child
@@ -90,15 +90,15 @@ export async function startEtcd({ program }: Etcd, members: number): Promise<Etc
       })
     }
     const leader = async (): Promise<number> => {
-      for (const untilMs = performance.now() + LED_WITHIN_MS; performance.now() < untilMs; ) {
+      for (const untilMs = performance.now() + LEADER_TIMEOUT_MS; performance.now() < untilMs; ) {
         if (running.size < members) {
           const logs = all.map(({ name }) => readFileSync(join(folder.path, `${name}.log`), 'utf8').trim())
           throw new EnvironmentFailure(`a member of etcd ended: ${logs.find((log) => log !== '') ?? 'it said nothing'}`)
         }
-        for (const { client } of all) if (client !== undefined && (await leads(client.url))) return client.port
-        await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+        for (const { client } of all) if (client !== undefined && (await isLeader(client.url))) return client.port
+        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
       }
-      throw new EnvironmentFailure(`etcd had no leader in ${LED_WITHIN_MS / 1000} s`)
+      throw new EnvironmentFailure(`etcd had no leader in ${LEADER_TIMEOUT_MS / 1000} s`)
     }
     await leader()
     return { pids: [...running.keys()], leader, close }
@@ -108,7 +108,7 @@ export async function startEtcd({ program }: Etcd, members: number): Promise<Etc
   }
 }
 
-/** All are held at once, so that no two are the same. */
+/** Returns distinct free ports: all are bound at the same time before any is released. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, async () => {
@@ -127,16 +127,16 @@ async function freePorts(count: number): Promise<number[]> {
   )
 }
 
-interface Status {
+interface EtcdStatus {
   readonly leader?: string
   readonly header?: { readonly member_id?: string }
 }
 
-/** Asked in JSON, which etcd speaks too; the bench's own requests are gRPC. One that is not up yet leads nobody. */
-async function leads(url: string): Promise<boolean> {
+/** Queries a member through etcd's JSON gateway. Returns false if the member is not up yet. */
+async function isLeader(url: string): Promise<boolean> {
   try {
-    const answer = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' })
-    const { leader, header } = (await answer.json()) as Status
+    const response = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}' })
+    const { leader, header } = (await response.json()) as EtcdStatus
     return leader !== undefined && leader === header?.member_id
   } catch {
     return false

@@ -1,22 +1,22 @@
-/** The handle of etcd's clients in the bench. */
+/** The main thread's handle on the worker that runs the etcd clients. */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../host/bundles.ts'
-import type { LoopResult } from './closed-loop.ts'
+import type { ClosedLoopResult } from './closed-loop.ts'
 import type { EtcdCluster } from './etcd-cluster.ts'
 import type { EtcdClientsData, ToEtcdClients } from './etcd-protocol.ts'
-import type { PutLoad } from './put-load.ts'
+import type { KvLoad } from './put-load.ts'
 
-/** They ask the member that leads when a run begins. */
-export function openEtcdLoad(cluster: EtcdCluster, data: EtcdClientsData): PutLoad {
+/** Starts the etcd clients. In each run they talk to the member that is leader when the run begins. */
+export function openEtcdLoad(cluster: EtcdCluster, data: EtcdClientsData): KvLoad {
   const worker = new Worker(bundlePath('etcd.js'), { workerData: data, name: 'etcd', execArgv: [] })
   return {
     run: async (clients, ms, f = 'put') => {
       const message: ToEtcdClients = { f, clients, ms, port: await cluster.leader() }
       worker.postMessage(message)
-      // Rejects when the thread fails.
+      // `once` rejects if the worker fails.
       const [result] = await once(worker, 'message')
-      return result as LoopResult
+      return result as ClosedLoopResult
     },
     close: async () => {
       await worker.terminate()

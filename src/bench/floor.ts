@@ -1,18 +1,18 @@
-/** What a write costs on this machine through the whole house: one client, then many, each closed loop. */
+/** `bench floor`: end-to-end write throughput for each fsync policy, with one and with 32 closed-loop clients. */
 import { openLabFor } from '../lab/open.ts'
-import { scratchFolder } from './scratch-folder.ts'
+import { createScratchFolder } from './scratch-folder.ts'
 
 const SECONDS = 4
 
-export async function benchFloor(print: (line: string) => void): Promise<void> {
+export async function benchWriteThroughput(print: (line: string) => void): Promise<void> {
   for (const sync of ['always', 'batch', 'never']) {
     for (const clients of [1, 32])
-      print(`floor     sync=${sync.padEnd(6)} ${String(clients).padStart(2)} clients: ${await floor(sync, clients)}`)
+      print(`floor     sync=${sync.padEnd(6)} ${String(clients).padStart(2)} clients: ${await measureWrites(sync, clients)}`)
   }
 }
 
-async function floor(sync: string, clients: number): Promise<string> {
-  const folder = scratchFolder()
+async function measureWrites(sync: string, clients: number): Promise<string> {
+  const folder = createScratchFolder()
   const lab = await openLabFor({ settings: { sync }, baseDir: folder.path })
   try {
     await lab.do('expect healthy within 15s')

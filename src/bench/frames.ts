@@ -1,25 +1,25 @@
 /**
- * What the lab writes to a terminal, read back: frames, clears, and the rows that are seen. It knows no more than the frame sink
- * says (src/ui/screen/frame-sink.ts): a frame is one synchronized update, and a row is erased and written anew at its absolute place.
+ * Parses the TUI's terminal output into frames, screen clears and visible rows. It assumes the frame sink's format: a frame is one
+ * synchronized update, and each changed row is erased and rewritten at its absolute position.
  */
 
 const END = '\x1b[?2026l'
 const BEGIN = '\x1b[?2026h'
-/** Far more than every row of a large terminal with all its colours. */
-const MOST_PENDING = 4_000_000
+/** Limit on the characters of one frame, far above a full repaint of a large terminal. */
+const MAX_PENDING = 4_000_000
 
-/** Whole-screen and scrollback clears, home with erase below, and the reset that does both (reference: terminal, 2.3). */
+/** Escape sequences that clear the screen: erase display or scrollback, cursor home followed by erase below, and full reset. */
 const CLEARS = /\x1b\[[23]J|\x1b\[(?:0*1?(?:;0*1?)?)?[Hf](?:\x1b\[[\d;]*m)*\x1b\[0?J|\x1bc/g
-/** A row that is replaced: where, and what stands there until the cursor goes elsewhere. */
+/** Matches a rewritten row: its number, and its text up to the next cursor movement. */
 const ROWS = /\x1b\[(\d+);1H\x1b\[K((?:(?!\x1b\[[\d;]*H)[\s\S])*)/g
 const SEQUENCES = /\x1b\[[\d;?]*[A-Za-z]/g
 
 export interface FrameCounts {
   readonly frames: number
-  /** Of all frames together, their marks included. */
+  /** Total size of all frames, including their begin and end sequences. */
   readonly frameBytes: number
   readonly largestFrame: number
-  /** Clears after the first frame. */
+  /** Number of screen clears after the first frame. */
   readonly clears: number
 }
 
@@ -36,14 +36,14 @@ export class FrameReader {
     for (let end = this.#pending.indexOf(END); end >= 0; end = this.#pending.indexOf(END)) {
       const piece = this.#pending.slice(0, end + END.length)
       this.#pending = this.#pending.slice(end + END.length)
-      this.#take(piece)
+      this.#readFrame(piece)
     }
-    if (this.#pending.length > MOST_PENDING) throw new Error(`${this.#pending.length} characters came without the end of a frame`)
+    if (this.#pending.length > MAX_PENDING) throw new Error(`${this.#pending.length} characters came without the end of a frame`)
   }
 
-  /** What came after the last frame counts as far as it is there. */
+  /** The counts so far, including clears written after the last complete frame. */
   get counts(): FrameCounts {
-    const trailing = this.#frames === 0 ? 0 : clearsIn(this.#pending)
+    const trailing = this.#frames === 0 ? 0 : countClears(this.#pending)
     return {
       frames: this.#frames,
       frameBytes: this.#frameBytes,
@@ -52,16 +52,15 @@ export class FrameReader {
     }
   }
 
-  /** What is seen, without colours. */
   text(): string {
     return Array.from(this.#rows, (row) => row ?? '').join('\n')
   }
 
-  /** A piece ends with the end of a frame, and what stands before the frame was written between two. */
-  #take(piece: string): void {
-    if (this.#frames > 0) this.#clears += clearsIn(piece)
+  /** `piece` is one frame, preceded by any output since the previous frame. */
+  #readFrame(piece: string): void {
+    if (this.#frames > 0) this.#clears += countClears(piece)
     const begin = piece.lastIndexOf(BEGIN)
-    // An end alone is how the terminal is given back.
+    // An end sequence without a begin is written when the TUI restores the terminal.
     if (begin < 0) return
     const frame = piece.slice(begin)
     const bytes = Buffer.byteLength(frame)
@@ -72,6 +71,6 @@ export class FrameReader {
   }
 }
 
-function clearsIn(text: string): number {
+function countClears(text: string): number {
   return text.match(CLEARS)?.length ?? 0
 }

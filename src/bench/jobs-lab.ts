@@ -1,69 +1,67 @@
-/** Jobs mode as it runs: a lab with its processes, its network and one client, which asks for each job at the job's moment. */
+/** Runs the load-balancing benchmark on real processes, with one client that submits each job at its arrival time. */
 import { performance } from 'node:perf_hooks'
 import { ClientEndpoint } from '../client/client-endpoint.ts'
 import { Lab } from '../lab/lab.ts'
-import { runOptions } from '../lab/open.ts'
+import { runOptionsOf } from '../lab/open.ts'
 import type { OperationResult } from '../machine/contract.ts'
-import { seeded } from '../machine/random.ts'
-import { asked, type Balancing, type Job } from './jobs-work.ts'
+import { seededRandom } from '../machine/random.ts'
+import { type BalancerConfig, type BenchJob, jobOperation } from './jobs-work.ts'
 
 const CLIENT = 'c1'
 
 export interface JobTimes {
-  /** From the moment at which the job should be asked for to its answer. */
+  /** Time from the job's scheduled arrival to its response. */
   readonly tookMs: number
-  /** Of that, what the job did not spend at its server: on the network, at the balancer, and while a process waited for a processor. */
+  /** The part of `tookMs` spent outside the job's server: on the network, at the balancer, or waiting for a CPU. */
   readonly awayMs: number
 }
 
-/** Who hears the client while jobs run. */
-interface Hears {
+interface ClientCallbacks {
   result(result: OperationResult): void
   failure(error: unknown): void
 }
 
 export class JobsLab {
   readonly #lab: Lab
-  readonly #balancing: Balancing
+  readonly #config: BalancerConfig
   readonly #client: ClientEndpoint
-  readonly #hears: Hears
+  readonly #callbacks: ClientCallbacks
 
-  /** Rejects when the cluster does not start. */
-  static async open(balancing: Balancing, seed: number, baseDir: string): Promise<JobsLab> {
-    const { servers: nodes, settings } = balancing
-    const lab = await Lab.open(runOptions({ mode: 'jobs', nodes, seed, settings, baseDir, attach: false }))
+  static async open(config: BalancerConfig, seed: number, baseDir: string): Promise<JobsLab> {
+    const { servers: nodes, settings } = config
+    const lab = await Lab.open(runOptionsOf({ mode: 'jobs', nodes, seed, settings, baseDir, attach: false }))
     try {
       const healthy = await lab.do('expect healthy within 60s')
       if (healthy.status !== 'ok') throw new Error(healthy.text ?? healthy.status)
-      const hears: Hears = { result: () => {}, failure: () => {} }
+      const callbacks: ClientCallbacks = { result: () => {}, failure: () => {} }
       const { mode, cluster, plan, shim, runId, settings: all } = lab.run
       plan.addEndpoint(CLIENT)
-      // The lab's own clients do one operation after the other. This one asks whether or not it was answered.
+      // The lab's clients are closed-loop. This client is open-loop: it submits jobs without waiting for responses.
       const client = await ClientEndpoint.open({
         id: CLIENT,
         runId,
-        machine: mode.createClient({ id: CLIENT, nodes: cluster.ids, settings: all, random: seeded(`${seed}/${CLIENT}`) }),
+        machine: mode.createClient({ id: CLIENT, nodes: cluster.ids, settings: all, random: seededRandom(`${seed}/${CLIENT}`) }),
         connect: (id, port, onAddresses) => cluster.connect(id, port, onAddresses),
-        onResult: (result) => hears.result(result),
-        onFailure: (error) => hears.failure(error),
+        onResult: (result) => callbacks.result(result),
+        onFailure: (error) => callbacks.failure(error),
       })
       await shim.apply(plan.takeUpdates())
-      return new JobsLab(lab, balancing, client, hears)
+      return new JobsLab(lab, config, client, callbacks)
     } catch (error) {
       await lab.close()
       throw error
     }
   }
 
-  private constructor(lab: Lab, balancing: Balancing, client: ClientEndpoint, hears: Hears) {
+  private constructor(lab: Lab, config: BalancerConfig, client: ClientEndpoint, callbacks: ClientCallbacks) {
     this.#lab = lab
-    this.#balancing = balancing
+    this.#config = config
     this.#client = client
-    this.#hears = hears
+    this.#callbacks = callbacks
   }
 
-  /** Resolves when all are done, in the order of the jobs; rejects when one is not. */
-  run(jobs: readonly Job[]): Promise<readonly JobTimes[]> {
+  /** Returns the times of all jobs, in their order. Rejects if any job fails. */
+  run(jobs: readonly BenchJob[]): Promise<readonly JobTimes[]> {
     return new Promise((resolve, reject) => {
       const times: JobTimes[] = []
       const startMs = performance.now()
@@ -73,25 +71,25 @@ export class JobsLab {
         clearTimeout(timer)
         reject(error)
       }
-      const askDue = (): void => {
+      const submitDueJobs = (): void => {
         const nowMs = performance.now() - startMs
         for (let job = jobs[next]; job !== undefined && job.atMs <= nowMs; job = jobs[next])
-          this.#client.invoke(asked(job, ++next, this.#balancing))
+          this.#client.invoke(jobOperation(job, ++next, this.#config))
         const { atMs } = jobs[next] ?? {}
-        if (atMs !== undefined) timer = setTimeout(askDue, atMs - nowMs)
+        if (atMs !== undefined) timer = setTimeout(submitDueJobs, atMs - nowMs)
       }
       let done = 0
-      this.#hears.failure = fail
-      this.#hears.result = ({ id, outcome, why, facts }) => {
+      this.#callbacks.failure = fail
+      this.#callbacks.result = ({ id, outcome, why, facts }) => {
         if (outcome !== 'ok') {
-          fail(new Error(`job ${id} with ${this.#balancing.name}: ${why}`))
+          fail(new Error(`job ${id} with ${this.#config.name}: ${why}`))
           return
         }
         const tookMs = performance.now() - startMs - (jobs[id - 1]?.atMs ?? 0)
         times[id - 1] = { tookMs, awayMs: tookMs - Number(facts?.waited) - Number(facts?.worked) }
         if (++done === jobs.length) resolve(times)
       }
-      askDue()
+      submitDueJobs()
     })
   }
 

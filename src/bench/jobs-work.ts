@@ -1,74 +1,73 @@
-/** What jobs mode is measured with: its balancers, and jobs that are the same for all of them, in processes and in virtual time. */
+/** The balancer configurations and the job workload of the load-balancing benchmark. Real and simulated runs use the same jobs. */
 import type { Operation } from '../machine/contract.ts'
-import { seeded } from '../machine/random.ts'
+import { seededRandom } from '../machine/random.ts'
 import { MS } from '../machine/time.ts'
 import { formatDuration } from '../machine/units.ts'
 import type { Settings } from '../modes/mode.ts'
 
-/** As the commands and the documentation call it: `least counts=told`. */
-export interface Balancing {
+/** One configuration to measure. `name` is spelled as in the commands and the docs: `least counts=told`. */
+export interface BalancerConfig {
   readonly name: string
   readonly servers: number
-  /** How much faster than a usual server each of them is. */
+  /** Speed of each server, as a multiple of the default. */
   readonly speed: number
   readonly settings: Settings
 }
 
 const SERVERS = 4
-/** Of what the servers can do. */
-const LOAD = 0.85
-/** counts=told: between two tellings, in mean jobs. */
-const TOLD_EVERY = 20
+/** Offered load as a fraction of the servers' capacity. */
+const UTILIZATION = 0.85
+/** With `counts=told`, the interval between load reports, in mean job durations. */
+const REPORT_EVERY_JOBS = 20
 
-export interface Amount {
+export interface JobWorkloadSize {
   readonly jobs: number
-  /** How long a job takes on average. */
   readonly meanMs: number
   readonly seed: number
 }
 
-export interface Job {
-  /** Since the first moment, milliseconds. */
+export interface BenchJob {
+  /** Arrival time, from the start of the run. */
   readonly atMs: number
-  /** What a server of speed 1 needs for it, milliseconds. */
+  /** Service time on a server of speed 1. */
   readonly lengthMs: number
 }
 
-/** Those first with which jobs wait least. */
-export function balancings({ meanMs }: Amount): readonly Balancing[] {
-  const four = (policy: string, more: Settings = {}): Balancing => ({
-    name: [policy, ...('counts' in more ? [`counts=${more.counts}`] : [])].join(' '),
+/** Returns the configurations, ordered from the shortest expected wait to the longest. */
+export function balancerConfigs({ meanMs }: JobWorkloadSize): readonly BalancerConfig[] {
+  const withFourServers = (policy: string, extra: Settings = {}): BalancerConfig => ({
+    name: [policy, ...('counts' in extra ? [`counts=${extra.counts}`] : [])].join(' '),
     servers: SERVERS,
     speed: 1,
-    settings: { ...PATIENT, policy, ...more },
+    settings: { ...LENIENT_SETTINGS, policy, ...extra },
   })
-  const told = { counts: 'told', 'told-every': formatDuration(TOLD_EVERY * meanMs) }
+  const staleCounts = { counts: 'told', 'told-every': formatDuration(REPORT_EVERY_JOBS * meanMs) }
   return [
-    { name: 'one server, four times as fast', servers: 1, speed: SERVERS, settings: PATIENT },
-    ...['pull', 'least', 'two-choices', 'ewma', 'round-robin', 'random'].map((policy) => four(policy)),
-    four('two-choices', told),
-    four('least', told),
+    { name: 'one server, four times as fast', servers: 1, speed: SERVERS, settings: LENIENT_SETTINGS },
+    ...['pull', 'least', 'two-choices', 'ewma', 'round-robin', 'random'].map((policy) => withFourServers(policy)),
+    withFourServers('two-choices', staleCounts),
+    withFourServers('least', staleCounts),
   ]
 }
 
-/** No job is refused, and a process that has to wait for the processor is not taken to be down. */
-const PATIENT: Settings = { queue: '10000', silence: '10s' }
+/** Settings under which no job is rejected, and a process that waits for a CPU is not suspected of failure. */
+const LENIENT_SETTINGS: Settings = { queue: '10000', silence: '10s' }
 
-/** They come at random moments, and their lengths are exponential. */
-export function drawJobs({ jobs, meanMs, seed }: Amount): readonly Job[] {
-  const random = seeded(`${seed}/jobs`)
+/** Generates Poisson arrivals with exponentially distributed service times. */
+export function generateJobs({ jobs, meanMs, seed }: JobWorkloadSize): readonly BenchJob[] {
+  const random = seededRandom(`${seed}/jobs`)
   const exponential = (mean: number): number => -Math.log(1 - random.next()) * mean
   let atMs = 0
   return Array.from({ length: jobs }, () => {
-    atMs += exponential(meanMs / (SERVERS * LOAD))
+    atMs += exponential(meanMs / (SERVERS * UTILIZATION))
     return { atMs, lengthMs: exponential(meanMs) }
   })
 }
 
-/** None ends for want of time: each has to be answered. */
+/** A timeout long enough that no job reaches it. */
 const TIMEOUT_US = 600_000 * MS
 
-/** The job as a client of the lab asks for it: `job j7 for=81.307ms`. */
-export function asked({ lengthMs }: Job, id: number, { speed }: Balancing): Operation {
+/** Returns the client operation for a job: `job j7 for=81.307ms`. */
+export function jobOperation({ lengthMs }: BenchJob, id: number, { speed }: BalancerConfig): Operation {
   return { id, f: 'job', key: `j${id}`, value: formatDuration(lengthMs / speed), timeoutUs: TIMEOUT_US }
 }

@@ -1,16 +1,16 @@
-/** What the system tells of other processes. Linux alone tells all of it: elsewhere figures are NaN. */
+/** Memory and CPU usage of other processes, read from /proc. The values are NaN on systems other than Linux. */
 import { processStat, readProc } from '../host/proc.ts'
 
-/** Clock ticks a second in what Linux tells of processes; the same on every machine Node runs on. */
-const TICKS = 100
+/** The unit of CPU times in /proc (USER_HZ), which is the same on every platform that Node supports. */
+const TICKS_PER_SECOND = 100
 
-/** `Rss`, or `Pss`, which counts a page shared by two processes half for each. Megabytes. */
+/** Returns a process's resident set size (`Rss`) or proportional set size (`Pss`), which splits shared pages among their users. */
 export function memoryMb(pid: number, field: 'Rss' | 'Pss'): number {
   const rollup = readProc(`${pid}/smaps_rollup`) ?? ''
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(rollup)?.[1]) / 1000
 }
 
-/** Processor time of these processes since each began, all together. */
+/** Returns the total CPU time that these processes have used since they started. */
 export function cpuSeconds(pids: readonly number[]): number {
-  return pids.reduce((sum, pid) => sum + (processStat(pid)?.cpuTicks ?? Number.NaN), 0) / TICKS
+  return pids.reduce((sum, pid) => sum + (processStat(pid)?.cpuTicks ?? Number.NaN), 0) / TICKS_PER_SECOND
 }

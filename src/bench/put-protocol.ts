@@ -1,33 +1,32 @@
-/** What the thread of the mode's clients (put-clients.ts) and its main handle say to each other. */
+/** Messages between the benchmark's main thread and its client worker. */
 import type { Addresses } from '../host/endpoint.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { Settings } from '../modes/mode.ts'
-import type { LoopResult } from './closed-loop.ts'
+import type { ClosedLoopResult } from './closed-loop.ts'
 
-export type PutOperation = 'put' | 'get'
+export type BenchOperation = 'put' | 'get'
 
-/** Where the clients live. */
-export interface PutClientsData {
+export interface KvClientsData {
   readonly mode: string
   readonly settings: Settings
   readonly nodes: readonly EndpointId[]
   readonly runId: number
   readonly clients: readonly EndpointId[]
-  /** Keys are chosen among so many. */
+  /** Number of keys per client. */
   readonly keys: number
-  /** Values are at least so long. */
+  /** Minimum length of a value. */
   readonly valueBytes: number
 }
 
-export type ToPutClients =
-  /** This client is on the network, or somebody came or went since. */
+export type ToKvClients =
+  /** The current endpoint addresses, sent when the client has connected and whenever an endpoint joins or leaves. */
   | { readonly type: 'addresses'; readonly id: EndpointId; readonly addresses: Addresses }
-  /** One operation after the other by each of the first clients; one run at a time. */
-  | { readonly type: 'run'; readonly f: PutOperation; readonly clients: number; readonly ms: number }
+  /** Runs a closed loop on the first `clients` clients. Runs must not overlap. */
+  | { readonly type: 'run'; readonly f: BenchOperation; readonly clients: number; readonly ms: number }
 
-export type FromPutClients =
-  /** Put this socket on the network. */
+export type FromKvClients =
+  /** Asks the main thread to attach a client's socket to the network. */
   | { readonly type: 'connect'; readonly id: EndpointId; readonly port: number }
-  /** Every client is on the network. */
+  /** All clients are connected. */
   | { readonly type: 'open' }
-  | { readonly type: 'result'; readonly result: LoopResult }
+  | { readonly type: 'result'; readonly result: ClosedLoopResult }

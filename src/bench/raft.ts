@@ -1,70 +1,69 @@
 /**
- * Raft mode through the shim, the messages and syncs that no Raft can leave out (bare-cluster.ts), and etcd where it is installed: in turn
- * on one machine, asked by as many clients, each with a socket of its own.
+ * Compares Raft mode with the baseline store and, if it is installed, with etcd. The runs are interleaved on one machine, with equal
+ * numbers of clients and one socket per client.
  */
 import { Lab } from '../lab/lab.ts'
-import { runOptions } from '../lab/open.ts'
-import { openBareCluster } from './bare-cluster.ts'
+import { runOptionsOf } from '../lab/open.ts'
+import { openBaselineCluster } from './bare-cluster.ts'
 import { RAFT_PUT } from './bare-protocol.ts'
 import { findEtcd, startEtcd } from './etcd-cluster.ts'
 import { openEtcdLoad } from './etcd-load.ts'
-import { openPutLoad } from './put-load.ts'
-import { scratchFolder } from './scratch-folder.ts'
-import { type BenchRow, described, measureRow, perSecond, type Side } from './sides.ts'
-import { warmed } from './warm.ts'
+import { openKvLoad } from './put-load.ts'
+import { createScratchFolder } from './scratch-folder.ts'
+import { type BenchedSystem, formatThroughputRow, measureThroughputRow, type ThroughputRow, throughputOf } from './sides.ts'
+import { warmUp } from './warm.ts'
 
 export interface RaftBenchOptions {
   readonly rounds?: number
   readonly slices?: number
-  /** How long a slice measures, milliseconds. */
+  /** Duration of one time slice. */
   readonly ms?: number
   readonly clients?: readonly number[]
 }
 
 const NODES = RAFT_PUT.nodes
 const VALUE_BYTES = 64
-/** Of each client: so few that a read finds what a put has left. */
 const KEYS = 10
 
-/** Hears each row as soon as it is measured. About three minutes with the defaults, and a third less without etcd. */
+/** Calls `onRow` with each result as soon as it is measured. Takes about three minutes with the defaults, or two without etcd. */
 export async function measureRaft(
   { rounds = 5, slices = 3, ms = 500, clients = [1, 32, 256] }: RaftBenchOptions,
   etcd: ReturnType<typeof findEtcd>,
-  hear: (row: BenchRow) => void,
+  onRow: (row: ThroughputRow) => void,
 ): Promise<void> {
-  const most = Math.max(...clients)
-  const folder = scratchFolder()
+  const maxClients = Math.max(...clients)
+  const folder = createScratchFolder()
   const closers: (() => void | Promise<void>)[] = [() => folder.remove()]
   try {
-    const lab = await Lab.open(runOptions({ mode: 'raft', nodes: NODES, baseDir: folder.path }))
+    const lab = await Lab.open(runOptionsOf({ mode: 'raft', nodes: NODES, baseDir: folder.path }))
     closers.push(() => lab.close())
     const healthy = await lab.do('expect healthy within 20s')
     if (healthy.status !== 'ok') throw new Error(healthy.text ?? healthy.status)
-    const load = await openPutLoad(lab, most, KEYS, VALUE_BYTES)
+    const load = await openKvLoad(lab, maxClients, KEYS, VALUE_BYTES)
     closers.push(() => load.close())
-    const floor = await openBareCluster(lab.run, RAFT_PUT, most)
-    closers.push(() => floor.close())
-    const ours: Side = { name: 'raft', pids: [...lab.run.cluster.pids().values()], run: load.run }
-    const bare: Side = {
+    const baseline = await openBaselineCluster(lab.run, RAFT_PUT, maxClients)
+    closers.push(() => baseline.close())
+    const raft: BenchedSystem = { name: 'raft', pids: [...lab.run.cluster.pids().values()], run: load.run }
+    const baselineSystem: BenchedSystem = {
       name: 'the bare floor',
-      pids: floor.pids,
+      pids: baseline.pids,
       run: async (count, forMs) => {
-        const { puts: answered, ...rest } = await floor.run(count, forMs)
+        const { puts: answered, ...rest } = await baseline.run(count, forMs)
         return { answered, ...rest }
       },
     }
-    const others: Side[] = []
+    const others: BenchedSystem[] = []
     if (etcd !== null) {
       const cluster = await startEtcd(etcd, NODES)
       closers.push(() => cluster.close())
-      const asking = openEtcdLoad(cluster, { clients: most, keys: KEYS, valueBytes: VALUE_BYTES })
-      closers.push(() => asking.close())
-      others.push({ name: 'etcd', pids: cluster.pids, run: asking.run })
+      const etcdLoad = openEtcdLoad(cluster, { clients: maxClients, keys: KEYS, valueBytes: VALUE_BYTES })
+      closers.push(() => etcdLoad.close())
+      others.push({ name: 'etcd', pids: cluster.pids, run: etcdLoad.run })
     }
     for (const f of ['put', 'get'] as const) {
-      const sides = f === 'put' ? [ours, bare, ...others] : [ours, ...others]
-      for (const { run } of sides) await warmed(async () => perSecond(await run(most, ms, f)))
-      for (const count of clients) hear(await measureRow(sides, f, count, { rounds, slices, ms }))
+      const systems = f === 'put' ? [raft, baselineSystem, ...others] : [raft, ...others]
+      for (const { run } of systems) await warmUp(async () => throughputOf(await run(maxClients, ms, f)))
+      for (const count of clients) onRow(await measureThroughputRow(systems, f, count, { rounds, slices, ms }))
     }
   } finally {
     for (const close of closers.reverse()) await close()
@@ -80,6 +79,6 @@ export async function benchRaft(print: (line: string) => void): Promise<void> {
       : `          beside etcd ${etcd.version}, ${NODES} members, which talk directly`,
   )
   await measureRaft({}, etcd, (row) => {
-    for (const text of described(row)) print(`          ${text}`)
+    for (const text of formatThroughputRow(row)) print(`          ${text}`)
   })
 }

@@ -1,21 +1,22 @@
-/** What `shim.ts` and its two threads say to each other. */
+/** Messages between the shim benchmark and its two worker threads. */
 
-/** A thread of the bench is one of these. */
-export type BenchRole = 'bare-relay' | 'traffic'
+export type RelayWorkerRole = 'bare-relay' | 'traffic'
 
-/** To the bare relay: open one socket for each real port and forward. Answered with the virtual ports, in the same order. */
-export interface ForwardAsk {
+/** Tells the baseline relay to forward to these real ports. The reply is their virtual ports, in the same order. */
+export interface ForwardRequest {
   readonly realPorts: readonly number[]
 }
 
-/** To the traffic: open so many endpoints (answered with their real ports), or let each ping the next through these virtual ports. */
-export type TrafficAsk =
+/**
+ * A request to the traffic generator. `open` creates endpoints and replies with their real ports; `run` makes each endpoint ping the next.
+ */
+export type TrafficRequest =
   | { readonly type: 'open'; readonly endpoints: number }
   | {
       readonly type: 'run'
       readonly virtualPorts: readonly number[]
       readonly ms: number
-      /** Round trips begun each second over all endpoints; 0 for a closed loop, as fast as answers come. */
+      /** Total pings per second, or 0 for a closed loop. */
       readonly perSecond: number
     }
 

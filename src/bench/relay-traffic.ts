@@ -1,40 +1,40 @@
-/** The handles of the relay bench's threads (relay-worker.ts). */
+/** The main thread's handles on the two workers of the shim benchmark: the traffic generator and the baseline relay. */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../host/bundles.ts'
-import type { BenchRole, ForwardAsk, TrafficAsk, TrafficResult } from './relay-protocol.ts'
+import type { ForwardRequest, RelayWorkerRole, TrafficRequest, TrafficResult } from './relay-protocol.ts'
 
-/** Endpoints that ping each other through a relay, on a thread of their own. */
+/** Endpoints in a worker thread that ping each other through a relay. */
 export interface RelayTraffic {
   readonly realPorts: readonly number[]
-  /** `virtualPorts` in the order of the real ones. `perSecond`: round trips over all endpoints, 0 for as many as come back. One run at a time. */
+  /** `virtualPorts` has the order of `realPorts`. `perSecond` is the total ping rate, or 0 for a closed loop. Runs must not overlap. */
   run(virtualPorts: readonly number[], perSecond: number, ms: number): Promise<TrafficResult>
   close(): Promise<unknown>
 }
 
 export async function openRelayTraffic(endpoints: number): Promise<RelayTraffic> {
-  const worker = thread('traffic')
+  const worker = startWorker('traffic')
   return {
-    realPorts: await ask<number[]>(worker, { type: 'open', endpoints }),
-    run: (virtualPorts, perSecond, ms) => ask<TrafficResult>(worker, { type: 'run', virtualPorts, ms, perSecond }),
+    realPorts: await callWorker<number[]>(worker, { type: 'open', endpoints }),
+    run: (virtualPorts, perSecond, ms) => callWorker<TrafficResult>(worker, { type: 'run', virtualPorts, ms, perSecond }),
     close: () => worker.terminate(),
   }
 }
 
-/** A relay that forwards and does nothing else. */
-export async function openBareRelay(realPorts: readonly number[]) {
-  const worker = thread('bare-relay')
-  return { virtualPorts: await ask<number[]>(worker, { realPorts }), close: (): Promise<unknown> => worker.terminate() }
+/** Starts a relay that only forwards, with no link rules. */
+export async function openBaselineRelay(realPorts: readonly number[]) {
+  const worker = startWorker('bare-relay')
+  return { virtualPorts: await callWorker<number[]>(worker, { realPorts }), close: (): Promise<unknown> => worker.terminate() }
 }
 
-function thread(role: BenchRole): Worker {
+function startWorker(role: RelayWorkerRole): Worker {
   return new Worker(bundlePath('bench.js'), { workerData: role, name: role, execArgv: [] })
 }
 
-/** One ask at a time. `once` rejects when the thread fails. */
-async function ask<T>(worker: Worker, message: ForwardAsk | TrafficAsk): Promise<T> {
-  const answered = once(worker, 'message')
+/** Sends one request to the worker and awaits the reply. Rejects if the worker fails. Calls must not overlap. */
+async function callWorker<T>(worker: Worker, message: ForwardRequest | TrafficRequest): Promise<T> {
+  const replied = once(worker, 'message')
   worker.postMessage(message)
-  const [answer] = await answered
-  return answer as T
+  const [reply] = await replied
+  return reply as T
 }

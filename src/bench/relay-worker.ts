@@ -1,23 +1,23 @@
-/** The threads of the relay bench: a relay without rules, the least one could do, and the traffic that crosses it or the shim. */
+/** Worker threads of the shim benchmark: a baseline relay without link rules, and a ping traffic generator. */
 import type { Socket } from 'node:dgram'
 import { performance } from 'node:perf_hooks'
 import { parentPort, workerData } from 'node:worker_threads'
 import { LOOPBACK, openSocket } from '../host/udp.ts'
 import { assert } from '../machine/assert.ts'
-import type { BenchRole, ForwardAsk, TrafficAsk, TrafficResult } from './relay-protocol.ts'
+import type { ForwardRequest, RelayWorkerRole, TrafficRequest, TrafficResult } from './relay-protocol.ts'
 
-/** Pings each endpoint keeps in flight in the closed loop, and the size of one. */
+/** Pings that each endpoint keeps in flight in the closed loop. */
 const WINDOW = 8
 const PING_BYTES = 100
 const PING = 1
 const PONG = 2
-/** How often paced pings are sent, milliseconds. */
+/** Interval between batches of rate-limited pings. */
 const PACE_MS = 2
 
 assert(parentPort !== null, 'the bench runs in a worker thread')
 const port = parentPort
 
-async function forward({ realPorts }: ForwardAsk): Promise<number[]> {
+async function forward({ realPorts }: ForwardRequest): Promise<number[]> {
   const sockets = await Promise.all(realPorts.map(() => openSocket()))
   const byRealPort = new Map(realPorts.map((real, i) => [real, sockets[i]]))
   sockets.forEach((socket, i) => {
@@ -27,58 +27,58 @@ async function forward({ realPorts }: ForwardAsk): Promise<number[]> {
   return sockets.map((socket) => socket.address().port)
 }
 
-class Traffic {
+class TrafficGenerator {
   #sockets: Socket[] = []
   #targets: number[] = []
   #closedLoop = false
   #latencies: number[] = []
-  /** Which run a ping belongs to: what is late from the one before must not count in this one. */
-  #run = 0
+  /** Tags each ping with its run, so that late replies from the previous run are ignored. */
+  #runId = 0
 
   async open(endpoints: number): Promise<number[]> {
     this.#sockets = await Promise.all(Array.from({ length: endpoints }, () => openSocket()))
     this.#sockets.forEach((socket, i) => {
-      socket.on('message', (bytes, remote) => this.#hear(i, bytes, remote.port))
+      socket.on('message', (bytes, remote) => this.#onDatagram(i, bytes, remote.port))
     })
     return this.#sockets.map((socket) => socket.address().port)
   }
 
-  async run({ virtualPorts, ms, perSecond }: Extract<TrafficAsk, { type: 'run' }>): Promise<TrafficResult> {
+  async run({ virtualPorts, ms, perSecond }: Extract<TrafficRequest, { type: 'run' }>): Promise<TrafficResult> {
     this.#targets = this.#sockets.map((_, i) => virtualPorts[(i + 1) % virtualPorts.length] ?? 0)
     this.#closedLoop = perSecond === 0
     this.#latencies = []
-    this.#run++
+    this.#runId++
     const startMs = performance.now()
     let sent = 0
     const pace = (): void => {
-      // A late timer catches up at most one beat's worth, or a stall would turn into a flood.
+      // Cap the catch-up after a late timer at one extra interval, so that a stall does not cause a burst.
       const due = Math.min(
         Math.floor(((performance.now() - startMs) / 1000) * perSecond) - sent,
         Math.ceil((perSecond * 2 * PACE_MS) / 1000),
       )
       for (let i = 0; i < due; i++) this.#ping(sent++ % this.#sockets.length)
     }
-    const beat = this.#closedLoop ? null : setInterval(pace, PACE_MS)
+    const paceTimer = this.#closedLoop ? null : setInterval(pace, PACE_MS)
     if (this.#closedLoop) for (let i = 0; i < WINDOW * this.#sockets.length; i++) this.#ping(i % this.#sockets.length)
     await new Promise((resolve) => setTimeout(resolve, ms))
-    if (beat !== null) clearInterval(beat)
+    if (paceTimer !== null) clearInterval(paceTimer)
     const seconds = (performance.now() - startMs) / 1000
     const sorted = Float64Array.from(this.#latencies).sort()
-    const at = (share: number): number => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN
-    this.#run++
-    return { roundTripsPerSecond: sorted.length / seconds, p50Ms: at(0.5), p99Ms: at(0.99) }
+    const quantile = (q: number): number => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * q))] ?? Number.NaN
+    this.#runId++
+    return { roundTripsPerSecond: sorted.length / seconds, p50Ms: quantile(0.5), p99Ms: quantile(0.99) }
   }
 
   #ping(i: number): void {
     const bytes = Buffer.alloc(PING_BYTES)
     bytes[0] = PING
-    bytes.writeUInt32LE(this.#run, 1)
+    bytes.writeUInt32LE(this.#runId, 1)
     bytes.writeDoubleLE(performance.now(), 5)
     this.#sockets[i]?.send(bytes, this.#targets[i] ?? 0, LOOPBACK)
   }
 
-  #hear(i: number, bytes: Buffer, from: number): void {
-    if (bytes.length !== PING_BYTES || bytes.readUInt32LE(1) !== this.#run) return
+  #onDatagram(i: number, bytes: Buffer, from: number): void {
+    if (bytes.length !== PING_BYTES || bytes.readUInt32LE(1) !== this.#runId) return
     if (bytes[0] === PING) {
       bytes[0] = PONG
       this.#sockets[i]?.send(bytes, from, LOOPBACK)
@@ -89,11 +89,11 @@ class Traffic {
   }
 }
 
-if ((workerData as BenchRole) === 'bare-relay') {
-  port.on('message', async (ask: ForwardAsk) => port.postMessage(await forward(ask)))
+if ((workerData as RelayWorkerRole) === 'bare-relay') {
+  port.on('message', async (request: ForwardRequest) => port.postMessage(await forward(request)))
 } else {
-  const traffic = new Traffic()
-  port.on('message', async (ask: TrafficAsk) => {
-    port.postMessage(ask.type === 'open' ? await traffic.open(ask.endpoints) : await traffic.run(ask))
+  const traffic = new TrafficGenerator()
+  port.on('message', async (request: TrafficRequest) => {
+    port.postMessage(request.type === 'open' ? await traffic.open(request.endpoints) : await traffic.run(request))
   })
 }

@@ -1,48 +1,48 @@
-/** Whether something stands in the same order where it was measured as in the simulation. Pure. */
+/** Tests whether measured values have the same ranking as simulated ones, within random noise. */
 
-export interface Compared {
+export interface RankedItem {
   readonly name: string
-  /** One value a run; runs differ only in what was drawn at random. */
+  /** One value per simulated run. The runs differ only in their seed. */
   readonly simulated: readonly number[]
   readonly measured: number
 }
 
-/** Names; in the simulation the first one has the lower value. */
-export type Pair = readonly [lower: string, higher: string]
+/** Two names, the first of which has the lower simulated value. */
+export type RankedPair = readonly [lower: string, higher: string]
 
-export interface Order {
-  /** The simulation tells them apart, and what was measured has them the other way round. */
-  readonly swapped: readonly Pair[]
-  /** Neighbours in the simulation that it does not tell apart: either order is right. */
-  readonly equal: readonly Pair[]
+export interface RankAgreement {
+  /** Pairs that differ significantly in the simulation but were measured in the opposite order. */
+  readonly swapped: readonly RankedPair[]
+  /** Adjacent pairs that do not differ significantly in the simulation, so either order is acceptable. */
+  readonly equal: readonly RankedPair[]
 }
 
-/** So many standard deviations: in 1 of 20 runs two equal ones would be further apart. */
+/** The significance threshold in standard deviations. Equal values differ by more in about 1 of 20 runs. */
 const DEVIATIONS = 2
 
-/** Two values count as equal if chance alone moves their difference by as much: see `margin`. */
-export function compareOrders(all: readonly Compared[]): Order {
+/** Two values count as equal if their difference is within `noiseMargin`. */
+export function compareRankings(all: readonly RankedItem[]): RankAgreement {
   const sorted = [...all].sort((a, b) => mean(a.simulated) - mean(b.simulated))
-  const pairs = sorted.flatMap((lower, place) => sorted.slice(place + 1).map((higher) => [lower, higher] as const))
-  const isEqual = (lower: Compared, higher: Compared): boolean => mean(higher.simulated) - mean(lower.simulated) <= margin(lower, higher)
-  const named = ([lower, higher]: readonly [Compared, Compared]): Pair => [lower.name, higher.name]
+  const pairs = sorted.flatMap((lower, index) => sorted.slice(index + 1).map((higher) => [lower, higher] as const))
+  const isEqual = (lower: RankedItem, higher: RankedItem): boolean =>
+    mean(higher.simulated) - mean(lower.simulated) <= noiseMargin(lower, higher)
+  const namesOf = ([lower, higher]: readonly [RankedItem, RankedItem]): RankedPair => [lower.name, higher.name]
   return {
-    swapped: pairs.filter(([lower, higher]) => !isEqual(lower, higher) && lower.measured > higher.measured).map(named),
-    equal: pairs.filter(([lower, higher]) => sorted.indexOf(higher) - sorted.indexOf(lower) === 1 && isEqual(lower, higher)).map(named),
+    swapped: pairs.filter(([lower, higher]) => !isEqual(lower, higher) && lower.measured > higher.measured).map(namesOf),
+    equal: pairs.filter(([lower, higher]) => sorted.indexOf(higher) - sorted.indexOf(lower) === 1 && isEqual(lower, higher)).map(namesOf),
   }
 }
 
-/** How far one run of each may move apart what is equal: twice the standard deviation of their difference, from the spread of the runs. */
-export function margin(one: Compared, other: Compared): number {
-  return DEVIATIONS * Math.hypot(deviation(one.simulated), deviation(other.simulated))
+/** Returns twice the standard deviation of the difference between one run of `a` and one run of `b`. */
+export function noiseMargin(a: RankedItem, b: RankedItem): number {
+  return DEVIATIONS * Math.hypot(standardDeviation(a.simulated), standardDeviation(b.simulated))
 }
 
 export function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length
 }
 
-/** The standard deviation of what the values are drawn from. */
-export function deviation(values: readonly number[]): number {
-  const middle = mean(values)
-  return Math.sqrt(values.reduce((sum, value) => sum + (value - middle) ** 2, 0) / (values.length - 1))
+export function standardDeviation(values: readonly number[]): number {
+  const average = mean(values)
+  return Math.sqrt(values.reduce((sum, value) => sum + (value - average) ** 2, 0) / (values.length - 1))
 }

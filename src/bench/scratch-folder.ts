@@ -1,4 +1,4 @@
-/** A folder under the system's own for temporary files, while something is measured. */
+/** A temporary folder for the duration of a benchmark. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,14 +8,14 @@ export interface ScratchFolder {
   remove(): void
 }
 
-/** Removed with the process at the latest: an interrupt ends it without coming back to a `finally`. */
-export function scratchFolder(): ScratchFolder {
+/** The folder is also removed on process exit, because an interrupt skips `finally` blocks. */
+export function createScratchFolder(): ScratchFolder {
   const path = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'))
-  const empty = (): void => rmSync(path, { recursive: true, force: true, maxRetries: 5 })
-  process.once('exit', empty)
+  const deleteFolder = (): void => rmSync(path, { recursive: true, force: true, maxRetries: 5 })
+  process.once('exit', deleteFolder)
   const remove = (): void => {
-    process.off('exit', empty)
-    empty()
+    process.off('exit', deleteFolder)
+    deleteFolder()
   }
   return { path, remove }
 }

@@ -1,6 +1,6 @@
 /**
- * What the full screen costs: bytes to the terminal, clears, processor and memory of the lab's own process, how soon it is there, and how
- * soon a key is seen. The same lab in line mode stands beside it for what is not the screen's.
+ * `bench screen`: measures the TUI's terminal output, screen clears, CPU, memory, start time and key echo latency. Line mode (`--plain`) is
+ * the baseline.
  */
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
@@ -8,34 +8,33 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { processStarter } from '../cluster/start-process.ts'
 import { median } from './alternate.ts'
 import { cpuSeconds, memoryMb } from './processes.ts'
-import { scratchFolder } from './scratch-folder.ts'
+import { createScratchFolder } from './scratch-folder.ts'
 import { quantile } from './statistics.ts'
 import { hasScript, TerminalLab, type TerminalSize } from './terminal-lab.ts'
 
 export interface ScreenBenchOptions {
-  /** How long a window measures, milliseconds. */
+  /** Duration of one measurement window. */
   readonly ms?: number
   readonly starts?: number
   readonly letters?: number
-  /** The program that makes the pseudo-terminal. */
+  /** The program that creates the pseudo-terminal. */
   readonly script?: string
 }
 
-/** What one window saw. */
-interface Traffic {
+interface OutputRates {
   readonly bytesPerSecond: number
   readonly framesPerSecond: number
   readonly bytesPerFrame: number
-  /** Parts of a core. */
+  /** CPU usage as a fraction of one core. */
   readonly cpu: number
 }
 
 const SMALL: TerminalSize = { columns: 120, rows: 40 }
 const LARGE: TerminalSize = { columns: 200, rows: 50 }
 const RATE = 200
-/** Code is cold and the first pictures of a state are drawn: not counted. */
-const WARMING_MS = 3_000
-/** A word that begins no command, so that nothing on the prompt is offered in grey before it is typed. */
+/** Time for JIT warm-up and the first frames of a new state, which is not measured. */
+const WARM_UP_MS = 3_000
+/** A word that is no prefix of a command, so that the prompt shows no completion hint for it. */
 const WORD = 'overlappingquorums'
 
 type Print = (line: string) => void
@@ -43,17 +42,17 @@ type Print = (line: string) => void
 export async function benchScreen(print: Print, options: ScreenBenchOptions = {}): Promise<void> {
   const { ms = 10_000, starts = 7, letters = 200, script } = options
   if (!hasScript(script)) return print('screen    skipped: script of util-linux is not on this machine')
-  const scratch = scratchFolder()
+  const scratch = createScratchFolder()
   let folders = 0
   const folder = (): string => join(scratch.path, String(folders++))
   try {
-    const begun: Start[] = []
-    for (let i = 0; i < starts; i++) begun.push(await withLab(SMALL, folder(), [], started))
-    print(`screen    ${starts} starts, 5 nodes: first frame ${spreadOf(begun.map((start) => start.firstFrameMs))}`)
-    print(`          healthy on the screen ${spreadOf(begun.map((start) => start.healthyMs))}`)
-    await withLab(SMALL, folder(), [], (lab) => onScreen(lab, SMALL, { ms, letters, print }))
-    await withLab(LARGE, folder(), [], (lab) => onScreen(lab, LARGE, { ms, letters: 0, print }))
-    await withLab(SMALL, folder(), ['--plain'], (lab) => inLines(lab, ms, print))
+    const startTimes: StartTimes[] = []
+    for (let i = 0; i < starts; i++) startTimes.push(await withLab(SMALL, folder(), [], measureStart))
+    print(`screen    ${starts} starts, 5 nodes: first frame ${formatRange(startTimes.map((start) => start.firstFrameMs))}`)
+    print(`          healthy on the screen ${formatRange(startTimes.map((start) => start.healthyMs))}`)
+    await withLab(SMALL, folder(), [], (lab) => measureTui(lab, SMALL, { ms, letters, print }))
+    await withLab(LARGE, folder(), [], (lab) => measureTui(lab, LARGE, { ms, letters: 0, print }))
+    await withLab(SMALL, folder(), ['--plain'], (lab) => measureLineMode(lab, ms, print))
   } finally {
     scratch.remove()
   }
@@ -70,12 +69,12 @@ async function withLab<T>(size: TerminalSize, folder: string, args: readonly str
   }
 }
 
-interface Start {
+interface StartTimes {
   readonly firstFrameMs: number
   readonly healthyMs: number
 }
 
-async function started(lab: TerminalLab): Promise<Start> {
+async function measureStart(lab: TerminalLab): Promise<StartTimes> {
   const firstMs = await lab.until('a frame', () => lab.counts.frames > 0)
   const healthyMs = await lab.until('healthy', isHealthy)
   return { firstFrameMs: firstMs - lab.execMs, healthyMs: healthyMs - lab.execMs }
@@ -83,29 +82,29 @@ async function started(lab: TerminalLab): Promise<Start> {
 
 const isHealthy = (text: string): boolean => /^ ● healthy/m.test(text)
 
-interface OnScreen {
+interface TuiRunOptions {
   readonly ms: number
-  /** Typed while the load runs; none: the echo is not measured. */
+  /** Number of letters to type under load. 0 skips the echo measurement. */
   readonly letters: number
   readonly print: Print
 }
 
-async function onScreen(lab: TerminalLab, { columns, rows }: TerminalSize, { ms, letters, print }: OnScreen): Promise<void> {
+async function measureTui(lab: TerminalLab, { columns, rows }: TerminalSize, { ms, letters, print }: TuiRunOptions): Promise<void> {
   await lab.until('healthy', isHealthy)
-  await pause(WARMING_MS)
+  await pause(WARM_UP_MS)
   const memory = [memoryMb(lab.pid, 'Rss')]
   const fromMs = performance.now()
-  const quiet = await traffic(lab, ms)
+  const quiet = await measureOutput(lab, ms)
   const load = await startLoad(lab)
-  await pause(WARMING_MS)
-  const loaded = await traffic(lab, ms)
-  const echo = letters === 0 ? [] : await echoes(lab, letters)
+  await pause(WARM_UP_MS)
+  const loaded = await measureOutput(lab, ms)
+  const echo = letters === 0 ? [] : await measureKeyEcho(lab, letters)
   const perSecond = await load.stop()
   memory.push(memoryMb(lab.pid, 'Rss'))
   const seconds = (performance.now() - fromMs) / 1000
   const name = `${columns}x${rows}`
-  print(`          ${name}, quiet: ${described(quiet)}`)
-  print(`          ${name}, ${perSecond.toFixed(0)} operations a second: ${described(loaded)}`)
+  print(`          ${name}, quiet: ${formatRates(quiet)}`)
+  print(`          ${name}, ${perSecond.toFixed(0)} operations a second: ${formatRates(loaded)}`)
   const { clears, frames, largestFrame } = lab.counts
   print(`          ${name}: ${clears} clears after the first of ${frames} frames; the largest frame ${kb(largestFrame)} kB`)
   print(`          ${name}: resident memory ${memory.map((mb) => mb.toFixed(0)).join(' MB, then ')} MB after ${seconds.toFixed(0)} s`)
@@ -115,14 +114,14 @@ async function onScreen(lab: TerminalLab, { columns, rows }: TerminalSize, { ms,
   }
 }
 
-async function inLines(lab: TerminalLab, ms: number, print: Print): Promise<void> {
+async function measureLineMode(lab: TerminalLab, ms: number, print: Print): Promise<void> {
   lab.enter('expect healthy within 20s')
   await lab.until('healthy', (text) => /^ok/m.test(text))
-  await pause(WARMING_MS)
-  const quiet = await traffic(lab, ms)
+  await pause(WARM_UP_MS)
+  const quiet = await measureOutput(lab, ms)
   const load = await startLoad(lab)
-  await pause(WARMING_MS)
-  const loaded = await traffic(lab, ms)
+  await pause(WARM_UP_MS)
+  const loaded = await measureOutput(lab, ms)
   const perSecond = await load.stop()
   print(`          --plain, quiet: ${kb(quiet.bytesPerSecond)} kB/s, processor ${quiet.cpu.toFixed(3)} of a core`)
   print(
@@ -130,7 +129,7 @@ async function inLines(lab: TerminalLab, ms: number, print: Print): Promise<void
   )
 }
 
-async function traffic(lab: TerminalLab, ms: number): Promise<Traffic> {
+async function measureOutput(lab: TerminalLab, ms: number): Promise<OutputRates> {
   const before = { bytes: lab.bytes, ...lab.counts, cpu: cpuSeconds([lab.pid]), ms: performance.now() }
   await pause(ms)
   const seconds = (performance.now() - before.ms) / 1000
@@ -143,7 +142,7 @@ async function traffic(lab: TerminalLab, ms: number): Promise<Traffic> {
   }
 }
 
-/** The answer to its stop says how many operations it really did. */
+/** Starts the load generator. `stop` returns the achieved operations per second, parsed from the output of `load stop`. */
 async function startLoad(lab: TerminalLab): Promise<{ stop(): Promise<number> }> {
   lab.enter(`load start rate=${RATE}/s`)
   const fromMs = await lab.until('the load', (text) => text.includes('undo: load stop'))
@@ -162,8 +161,8 @@ async function startLoad(lab: TerminalLab): Promise<{ stop(): Promise<number> }>
   }
 }
 
-/** From a letter's leaving to the arrival of the frame in which the prompt shows it. */
-async function echoes(lab: TerminalLab, letters: number): Promise<number[]> {
+/** Returns the latency from each keystroke to the frame that shows it on the prompt. */
+async function measureKeyEcho(lab: TerminalLab, letters: number): Promise<number[]> {
   const samples: number[] = []
   let typed = ''
   for (let i = 0; i < letters; i++) {
@@ -172,7 +171,7 @@ async function echoes(lab: TerminalLab, letters: number): Promise<number[]> {
       await lab.until('an empty prompt', (text) => !promptOf(text).startsWith(`❯ ${WORD[0]}`))
       typed = ''
     }
-    // Not in step with the paints, or every letter would wait as long as the first.
+    // Vary the delay, so that keystrokes do not synchronize with the repaint interval.
     await pause(20 + ((i * 37) % 90))
     typed += WORD[typed.length]
     const sentMs = performance.now()
@@ -182,17 +181,17 @@ async function echoes(lab: TerminalLab, letters: number): Promise<number[]> {
   return samples
 }
 
-/** The lowest row that begins as the prompt does: above it are lines that were entered. */
+/** Returns the last row that starts with the prompt character. Earlier ones are commands already entered. */
 function promptOf(text: string): string {
   return text.slice(text.lastIndexOf('\n❯ ') + 1).split('\n', 1)[0] ?? ''
 }
 
-function described({ bytesPerSecond, framesPerSecond, bytesPerFrame, cpu }: Traffic): string {
+function formatRates({ bytesPerSecond, framesPerSecond, bytesPerFrame, cpu }: OutputRates): string {
   return `${kb(bytesPerSecond)} kB/s, ${framesPerSecond.toFixed(1)} frames a second of ${bytesPerFrame.toFixed(0)} bytes, processor ${cpu.toFixed(3)} of a core`
 }
 
 const kb = (bytes: number): string => (bytes / 1000).toFixed(2)
 
-function spreadOf(samples: readonly number[]): string {
+function formatRange(samples: readonly number[]): string {
   return `median ${median(samples).toFixed(0)} ms (${Math.min(...samples).toFixed(0)} to ${Math.max(...samples).toFixed(0)})`
 }

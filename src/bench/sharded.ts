@@ -1,38 +1,37 @@
-/** What a put costs in sharded mode beside the same put in Raft mode with as many processes, in turn on one machine. */
+/** Compares put throughput in sharded mode with Raft mode on as many processes, interleaved on one machine. */
 import { Lab } from '../lab/lab.ts'
-import { runOptions } from '../lab/open.ts'
-import { openPutLoad } from './put-load.ts'
-import { scratchFolder } from './scratch-folder.ts'
-import { type BenchRow, described, measureRow, perSecond, type Side, type Turns } from './sides.ts'
-import { warmed } from './warm.ts'
+import { runOptionsOf } from '../lab/open.ts'
+import { openKvLoad } from './put-load.ts'
+import { createScratchFolder } from './scratch-folder.ts'
+import { type BenchedSystem, formatThroughputRow, measureThroughputRow, type RoundPlan, type ThroughputRow, throughputOf } from './sides.ts'
+import { warmUp } from './warm.ts'
 
-/** Two groups of three and the controller, against seven that agree. */
+/** Both use seven processes: two groups of three plus the controller, or one Raft group of seven. */
 const NODES = { sharded: 6, raft: 7 } as const
 const CLIENTS = [1, 32]
 const KEYS = 10
 const VALUE_BYTES = 64
 
-/** Hears each row as soon as it is measured. */
 export async function measureSharded(
-  { rounds, slices, ms }: Turns,
+  { rounds, slices, ms }: RoundPlan,
   clients: readonly number[],
-  hear: (row: BenchRow) => void,
+  onRow: (row: ThroughputRow) => void,
 ): Promise<void> {
-  const folder = scratchFolder()
+  const folder = createScratchFolder()
   const closers: (() => void | Promise<void>)[] = [() => folder.remove()]
-  const sides: Side[] = []
+  const systems: BenchedSystem[] = []
   try {
     for (const name of ['sharded', 'raft'] as const) {
-      const lab = await Lab.open(runOptions({ mode: name, nodes: NODES[name], baseDir: folder.path }))
+      const lab = await Lab.open(runOptionsOf({ mode: name, nodes: NODES[name], baseDir: folder.path }))
       closers.push(() => lab.close())
       const healthy = await lab.do('expect healthy within 30s')
       if (healthy.status !== 'ok') throw new Error(healthy.text ?? healthy.status)
-      const load = await openPutLoad(lab, Math.max(...clients), KEYS, VALUE_BYTES)
+      const load = await openKvLoad(lab, Math.max(...clients), KEYS, VALUE_BYTES)
       closers.push(() => load.close())
-      sides.push({ name, pids: [...lab.run.cluster.pids().values()], run: load.run })
+      systems.push({ name, pids: [...lab.run.cluster.pids().values()], run: load.run })
     }
-    for (const { run } of sides) await warmed(async () => perSecond(await run(Math.max(...clients), ms, 'put')))
-    for (const count of clients) hear(await measureRow(sides, 'put', count, { rounds, slices, ms }))
+    for (const { run } of systems) await warmUp(async () => throughputOf(await run(Math.max(...clients), ms, 'put')))
+    for (const count of clients) onRow(await measureThroughputRow(systems, 'put', count, { rounds, slices, ms }))
   } finally {
     for (const close of closers.reverse()) await close()
   }
@@ -43,6 +42,6 @@ export async function benchSharded(print: (line: string) => void): Promise<void>
     `sharded   two groups of three servers and a controller, beside Raft mode with ${NODES.raft} servers; values of ${VALUE_BYTES} bytes`,
   )
   await measureSharded({ rounds: 5, slices: 3, ms: 500 }, CLIENTS, (row) => {
-    for (const text of described(row)) print(`          ${text}`)
+    for (const text of formatThroughputRow(row)) print(`          ${text}`)
   })
 }

@@ -1,28 +1,28 @@
-/** From process start of the built command to its first write answered, five nodes; and what bare node processes take. */
+/** Measures the time from starting the built CLI with five nodes to the first acknowledged write, and the memory of each node. */
 import { processStarter } from '../cluster/start-process.ts'
 import { packagePath } from '../package.ts'
-import { scratchFolder } from './scratch-folder.ts'
-import { quantile, spread } from './statistics.ts'
+import { createScratchFolder } from './scratch-folder.ts'
+import { formatQuantiles, quantile } from './statistics.ts'
 
 const ROUNDS = 15
 
 export async function benchStart(print: (line: string) => void): Promise<void> {
-  const toFirst: number[] = []
+  const firstWriteMs: number[] = []
   const rss: number[] = []
   for (let round = 0; round < ROUNDS; round++) {
-    const sample = await oneStart()
-    toFirst.push(sample.ms)
+    const sample = await measureOneStart()
+    firstWriteMs.push(sample.ms)
     rss.push(...sample.rssMb)
   }
-  print(`start     process start to first write answered, 5 nodes: ${spread(toFirst)}`)
+  print(`start     process start to first write answered, 5 nodes: ${formatQuantiles(firstWriteMs)}`)
   print(`          resident memory of a node after it: median ${quantile(rss, 0.5).toFixed(0)} MB, most ${Math.max(...rss).toFixed(0)} MB`)
 }
 
 const COMMAND = packagePath('bin/splitbrain.js')
 
-async function oneStart(): Promise<{ readonly ms: number; readonly rssMb: readonly number[] }> {
+async function measureOneStart(): Promise<{ readonly ms: number; readonly rssMb: readonly number[] }> {
   const start = await processStarter()
-  const folder = scratchFolder()
+  const folder = createScratchFolder()
   const startedMs = performance.now()
   const child = start([process.execPath, COMMAND, '--plain'], { cwd: folder.path, stdio: ['pipe', 'pipe', 'inherit'], env: process.env })
   child.stdin?.end('put city Oslo\nmetrics\n')

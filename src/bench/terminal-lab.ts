@@ -1,6 +1,6 @@
 /**
- * The built lab on a pseudo-terminal. It comes from `script` of util-linux, since a program that makes one needs native code and the
- * package ships none; a shell sets the size, says its process id and becomes the lab.
+ * Runs the built CLI on a pseudo-terminal. util-linux's `script` provides the terminal, because the package ships no native code. A shell
+ * sets its size, prints its pid and execs the lab.
  */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { performance } from 'node:perf_hooks'
 import { StringDecoder } from 'node:string_decoder'
 import { execaSync } from 'execa'
 import type { StartedProcess, StartProcess } from '../cluster/start-process.ts'
-import { signalReaches } from '../host/process-identity.ts'
+import { processExists } from '../host/process-identity.ts'
 import { packagePath } from '../package.ts'
 import { type FrameCounts, FrameReader } from './frames.ts'
 
@@ -20,19 +20,19 @@ export interface TerminalSize {
 export interface TerminalLabOptions {
   readonly start: StartProcess
   readonly size: TerminalSize
-  /** Of this run alone: runs, state and history go there. */
+  /** A private folder for this lab's runs, state and command history. */
   readonly folder: string
   readonly args?: readonly string[]
 }
 
 const COMMAND = packagePath('bin/splitbrain.js')
 const SHELL_LINE = 'stty rows "$ROWS_WANTED" cols "$COLUMNS_WANTED"; echo "lab $$"; exec "$NODE" "$COMMAND" $LAB_ARGS'
-const SEEN_WITHIN_MS = 30_000
-const LEFT_WITHIN_MS = 10_000
-/** Of what plain lines came: enough to find an answer in. */
-const MOST_LINES = 64_000
+const WAIT_TIMEOUT_MS = 30_000
+const EXIT_TIMEOUT_MS = 10_000
+/** How much line-mode output is kept. */
+const MAX_PLAIN_CHARS = 64_000
 
-/** BSD's `script` takes other options. */
+/** Whether util-linux's `script` is installed. The BSD version takes different options. */
 export function hasScript(script = 'script'): boolean {
   const { failed, stdout } = execaSync(script, ['--version'], { reject: false })
   return !failed && stdout.includes('util-linux')
@@ -40,7 +40,7 @@ export function hasScript(script = 'script'): boolean {
 
 interface Waiter {
   readonly holds: (text: string) => boolean
-  readonly met: (atMs: number) => void
+  readonly resolve: (atMs: number) => void
 }
 
 export class TerminalLab {
@@ -51,7 +51,7 @@ export class TerminalLab {
   readonly #waiters = new Set<Waiter>()
   readonly #exited: Promise<number | null>
   #lines = ''
-  #opening = ''
+  #preamble = ''
   #pid: number | null = null
   #execMs = Number.NaN
   #bytes = 0
@@ -61,7 +61,7 @@ export class TerminalLab {
     this.#plain = args.includes('--plain')
     this.#child = start(['script', '-qefc', SHELL_LINE, '/dev/null'], {
       cwd: folder,
-      // What the lab says there comes through the terminal; `script` itself would only tell of its own end.
+      // The lab's stderr arrives through the terminal. The stderr of `script` only reports its own exit.
       stdio: ['pipe', 'pipe', 'ignore'],
       env: {
         PATH: process.env.PATH ?? '',
@@ -81,26 +81,25 @@ export class TerminalLab {
       this.#child.on('close', resolve)
       if (this.#child.pid === undefined) void this.#child.then(({ cause }) => reject(cause))
     })
-    // Before whatever removes the folder.
-    process.prependOnceListener('exit', this.#abandon)
-    this.#child.on('close', () => process.off('exit', this.#abandon))
+    // Prepend the listener, so that the lab is killed before its folder is removed.
+    process.prependOnceListener('exit', this.#kill)
+    this.#child.on('close', () => process.off('exit', this.#kill))
     this.#child.stdout?.on('data', (chunk: Buffer) => this.#feed(chunk))
-    // The lab may have left while a key was on its way.
+    // Ignore EPIPE: the lab may exit while a keystroke is being written.
     this.#child.stdin?.on('error', () => {})
   }
 
-  /** Of the lab's own process, without its nodes. */
   get pid(): number {
     if (this.#pid === null) throw new Error('the lab has not begun')
     return this.#pid
   }
 
-  /** When the shell became the lab, on the clock of `performance.now()`. */
+  /** When the shell exec'd the lab, as `performance.now()` time. */
   get execMs(): number {
     return this.#execMs
   }
 
-  /** Written to the terminal by the lab so far. */
+  /** Bytes that the lab has written to the terminal so far. */
   get bytes(): number {
     return this.#bytes
   }
@@ -113,84 +112,83 @@ export class TerminalLab {
     this.#child.stdin?.write(keys)
   }
 
-  /** What is seen: rows of the screen, or in line mode the last lines. */
+  /** Returns the visible rows, or the latest output in line mode. */
   text(): string {
     return this.#plain ? this.#lines : this.#frames.text()
   }
 
-  /** Resolves to the moment at which the bytes arrived that made it so. */
+  /** Waits until the terminal's text satisfies `holds`, and returns the arrival time of the output that did so. */
   async until(what: string, holds: (text: string) => boolean): Promise<number> {
     const now = performance.now()
     if (holds(this.text())) return now
     return new Promise((resolve, reject) => {
       const waiter: Waiter = {
         holds,
-        met: (atMs) => {
-          clearTimeout(patience)
+        resolve: (atMs) => {
+          clearTimeout(timer)
           this.#waiters.delete(waiter)
           resolve(atMs)
         },
       }
-      const patience = setTimeout(() => {
+      const timer = setTimeout(() => {
         this.#waiters.delete(waiter)
-        reject(new Error(`the terminal did not show ${what} in ${SEEN_WITHIN_MS / 1000} s; it shows:\n${this.text()}`))
-      }, SEEN_WITHIN_MS)
+        reject(new Error(`the terminal did not show ${what} in ${WAIT_TIMEOUT_MS / 1000} s; it shows:\n${this.text()}`))
+      }, WAIT_TIMEOUT_MS)
       this.#waiters.add(waiter)
     })
   }
 
-  /** The line in place of whatever stood on the prompt. */
   enter(line: string): void {
     this.type(this.#plain ? `${line}\n` : `\x15${line}\r`)
   }
 
-  /** Leaves as a person does. Rejects if the lab ended otherwise. */
+  /** Enters `quit`. Rejects unless the lab exits with code 0. */
   async quit(): Promise<void> {
     this.enter('quit')
-    const code = await this.#end()
+    const code = await this.#waitForExit()
     if (code !== 0) throw new Error(`the lab ended with ${code}; it showed:\n${this.text()}`)
   }
 
-  /** Harmless after `quit`; else whatever still runs is ended. */
+  /** Kills the lab if it is still running. */
   async close(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
-    this.#abandon()
-    await this.#end().catch(() => null)
+    this.#kill()
+    await this.#waitForExit().catch(() => null)
   }
 
-  /** Without leave: `script` alone outlives its closed pipes, and the lab with it. The nodes end when the lab has. */
-  readonly #abandon = (): void => {
-    if (this.#pid !== null && signalReaches(this.#pid)) process.kill(this.#pid, 'SIGKILL')
+  /** Kills the lab and `script`, which would both survive the closing of their pipes. The nodes exit when the lab does. */
+  readonly #kill = (): void => {
+    if (this.#pid !== null && processExists(this.#pid)) process.kill(this.#pid, 'SIGKILL')
     this.#child.kill('SIGTERM')
   }
 
-  #end(): Promise<number | null> {
-    const patience = setTimeout(() => this.#child.kill('SIGKILL'), LEFT_WITHIN_MS)
-    return this.#exited.finally(() => clearTimeout(patience))
+  #waitForExit(): Promise<number | null> {
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), EXIT_TIMEOUT_MS)
+    return this.#exited.finally(() => clearTimeout(timer))
   }
 
   #feed(chunk: Buffer): void {
     const atMs = performance.now()
     const text = this.#decoder.write(chunk)
-    if (this.#pid === null) this.#begin(text, atMs)
-    else this.#take(text)
+    if (this.#pid === null) this.#readPidLine(text, atMs)
+    else this.#onOutput(text)
     const seen = this.text()
-    for (const waiter of [...this.#waiters]) if (waiter.holds(seen)) waiter.met(atMs)
+    for (const waiter of [...this.#waiters]) if (waiter.holds(seen)) waiter.resolve(atMs)
   }
 
-  /** Before the lab there is only the line with the shell's process id, which the lab keeps. */
-  #begin(text: string, atMs: number): void {
-    this.#opening += text
-    const match = /lab (\d+)\r?\n/.exec(this.#opening)
+  /** Parses the shell's first line, which holds the pid that the lab keeps after exec. */
+  #readPidLine(text: string, atMs: number): void {
+    this.#preamble += text
+    const match = /lab (\d+)\r?\n/.exec(this.#preamble)
     if (match === null) return
     this.#pid = Number(match[1])
     this.#execMs = atMs
-    this.#take(this.#opening.slice(match.index + match[0].length))
+    this.#onOutput(this.#preamble.slice(match.index + match[0].length))
   }
 
-  #take(text: string): void {
+  #onOutput(text: string): void {
     this.#bytes += Buffer.byteLength(text)
-    if (this.#plain) this.#lines = (this.#lines + text).slice(-MOST_LINES)
+    if (this.#plain) this.#lines = (this.#lines + text).slice(-MAX_PLAIN_CHARS)
     else this.#frames.feed(text)
   }
 }

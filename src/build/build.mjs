@@ -1,16 +1,16 @@
-// Bundles the product with esbuild: one file for each program that starts on its own, so that a node process loads only what it runs.
+// Bundles the product with esbuild, one file per entry point, so that a node process loads only the code that it runs.
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build } from 'esbuild'
 import { mendInk } from './mend-ink.mjs'
 import { draftFolder, publish } from './publish.mjs'
 
-// Every path below is from the root of the project, wherever the command was given.
+// All paths below are relative to the project root.
 process.chdir(join(import.meta.dirname, '../..'))
 
 /**
- * What the dashboard stands on is old: a call that a newer Node warns of, and one require by a name that is put together. Of lodash it takes the
- * largest of a list.
+ * Patches for the dashboard's old dependencies: a dynamic require in blessed, the deprecated `new Buffer`, and lodash, of which only `max`
+ * is used.
  */
 const MAX = 'exports.max = (list) => list.reduce((most, value) => (value > most ? value : most), Number.NEGATIVE_INFINITY)'
 const mendBlessed = {
@@ -31,7 +31,7 @@ const mendBlessed = {
   },
 }
 
-/** Of markdown-it we take how blocks are parted. Names of signs such as `&auml;` belong to what is inside them, and are two thirds of its size. */
+/** Stubs out markdown-it's HTML entity table (`&auml;`), which is two thirds of its size. Only its block parser is used. */
 const plainSigns = {
   name: 'plain-signs',
   setup({ onLoad, onResolve }) {
@@ -46,8 +46,8 @@ const common = {
   platform: 'node',
   target: 'node20',
   format: 'esm',
-  // Names stay as they are written, for those who read a stack: to shorten them and to give each function its name back when it is
-  // made (keepNames) would cost every closure of every turn, in all a third of a node's time.
+  // Identifiers are not minified, to keep stack traces readable. Minifying with `keepNames` would slow down every closure creation, by a
+  // third of a node's CPU time in total.
   minifyWhitespace: true,
   minifySyntax: true,
   metafile: true,
@@ -75,7 +75,7 @@ const programs = {
   etcd: 'src/bench/etcd-clients.ts',
 }
 
-/** What is bundled brings its licence along: name, version and text of each package whose code is inside. */
+/** Returns the name, version and licence text of every bundled package. */
 function licences(results) {
   const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs))
   const names = new Set(inputs.flatMap((file) => /(?:^|\/)node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1] ?? []))
@@ -88,7 +88,7 @@ function licences(results) {
   })
 }
 
-/** Some packages name the MIT licence and forget to bring its text. */
+/** Generates the licence text for a package that declares MIT but ships no licence file. */
 function licenceOf({ name, author, license }) {
   if (license !== 'MIT') throw new Error(`${name} has no licence file to ship`)
   const holder = typeof author === 'string' ? author : (author?.name ?? `the authors of ${name}`)
@@ -97,21 +97,21 @@ function licenceOf({ name, author, license }) {
   return `MIT License\n\nCopyright (c) ${holder}\n\n${terms}`
 }
 
-/** Programs that load a part of themselves only when they need it. */
+/** Options for bundles with lazily loaded chunks. */
 const inParts = {
   splitting: true,
   chunkNames: 'chunk-[hash]',
-  // For a .js file Node looks for a package.json in each folder above. The first frame reads 58 such files: 9 ms of processor time.
+  // For a .js file Node searches each parent folder for a package.json. For the 58 chunks of the first frame that costs 9 ms of CPU.
   outExtension: { '.js': '.mjs' },
 }
 
-/** The programs that each start of a lab waits for. */
+/** The bundles on the critical path of a lab's start. */
 const awaited = {
   shim: 'src/net/worker.ts',
   ...Object.fromEntries(readdirSync('src/host/programs').map((file) => [`node-${basename(file, '.ts')}`, `src/host/programs/${file}`])),
 }
 
-/** A module of Node's own is loaded only if the bundle uses something of it. */
+/** Marks Node's built-in modules as free of side effects, so that unused imports of them are dropped. */
 const usedBuiltins = {
   name: 'used-builtins',
   setup({ onResolve }) {
@@ -120,8 +120,8 @@ const usedBuiltins = {
 }
 
 /**
- * One CommonJS file each. A node runs with flags for V8, and then Node 20 compiles each module of its own anew. So a node should need few
- * of them, and not the loader of ES modules.
+ * Options for bundles that must start fast: one CommonJS file each. With custom V8 flags Node 20 recompiles every built-in module that it
+ * loads, so these bundles use few built-ins and avoid the ES module loader.
  */
 const quickStart = {
   format: 'cjs',
@@ -152,10 +152,10 @@ const results = await Promise.all([
     external: ['term.js', 'pty.js'],
   }),
 ])
-// Blessed looks for them beside the folder that its code is in.
+// Blessed looks for its terminfo files in `../usr`, relative to its code.
 mkdirSync(`${draft}/usr`)
 for (const name of ['xterm', 'xterm-256color']) copyFileSync(`node_modules/blessed/usr/${name}`, `${draft}/usr/${name}`)
-// The types of the package are one file without imports.
+// The package's type declarations are a single file without imports.
 copyFileSync('src/api-types.ts', `${draft}/api.d.ts`)
 writeFileSync(`${draft}/THIRD-PARTY.txt`, licences(results).join(`\n${'-'.repeat(80)}\n\n`))
 publish({

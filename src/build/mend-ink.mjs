@@ -1,14 +1,14 @@
-// What the bundle changes in Ink 6.8, a plugin for esbuild. Each change fails the build when Ink no longer reads as expected.
+// An esbuild plugin that patches Ink 6.8. A text patch fails the build if Ink's source no longer matches it.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Only for React's own tools, which a user never starts. */
+/** The stub for React DevTools, which users never start. */
 const EMPTY = 'export default {}'
 
 /**
- * Ink keeps the measure and the wrapping of every text it has ever drawn; a screen that changes all day would grow all day. Here each remembers
- * the newest few thousand. How it measures texts and joins them to a frame is replaced by `widest-row.ts` and `row-output.ts`, and what it loads
- * in its own development is left out.
+ * Source of a bounded cache. Ink caches the size and wrapping of every text that it has drawn, which leaks memory on a changing screen; the
+ * patched caches keep the newest few thousand entries. The plugin also replaces Ink's width measurement and frame assembly with our own,
+ * and removes its development mode.
  */
 const BOUNDED = `
 const bounded = (limit) => {

@@ -1,16 +1,16 @@
-// Puts a finished build in place while others run, start or build. `dist/` is never empty, and a build never changes:
+// Installs a finished build into `dist/` atomically, while other processes run or build. An installed build is immutable:
 //
-//   dist/cli.js            one line, replaced as a whole: export * from './build-1f0c…/cli.js'
-//   dist/build-1f0c…/      all files of that build; who began there finds there what it loads later
+//   dist/cli.js: one line, replaced atomically: export * from './build-1f0c…/cli.js'
+//   dist/build-1f0c…/: all files of that build, so a running process can still load its chunks
 //
-// A build that was replaced stays for a day, for labs that still run from it.
+// A replaced build is kept for a day, for labs that still run from it.
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 
 const KEPT_MS = 24 * 3_600_000
 
-/** Where to build: beside the finished builds, so that it can be renamed to one. */
+/** Creates a folder to build in. It is inside `dist/`, so that it can be renamed atomically. */
 export function draftFolder(dist) {
   const draft = join(dist, `draft-${drawn()}`)
   mkdirSync(draft, { recursive: true })
@@ -18,8 +18,8 @@ export function draftFolder(dist) {
 }
 
 /**
- * `entries` are the programs that are found by name in `dist/` (`cli.mjs` of the build as `cli.js`), `copies` the files that must stand there
- * themselves. Answers the folder of the build.
+ * Installs the draft and returns the build's folder. `entries` get a pointer file in `dist/` (`cli.js` for `cli.mjs`); `copies` are copied
+ * there.
  */
 export function publish({ dist, draft, entries: built, copies = [], nowMs = Date.now() }) {
   const entries = built.map(nameInDist)
@@ -29,7 +29,7 @@ export function publish({ dist, draft, entries: built, copies = [], nowMs = Date
   try {
     renameSync(draft, folder)
   } catch (error) {
-    // The same sources were built before, or a moment ago by somebody else: what is there is the same.
+    // An identical build exists already, possibly from a concurrent process.
     if (!existsSync(folder)) throw error
     rmSync(draft, { recursive: true, force: true })
   }
@@ -37,19 +37,19 @@ export function publish({ dist, draft, entries: built, copies = [], nowMs = Date
   for (const used of [folder, before]) if (used !== null && existsSync(used)) utimesSync(used, now, now)
   for (const entry of built) replace(join(dist, nameInDist(entry)), pointer(entry, name))
   for (const file of copies) replace(join(dist, file), readFileSync(join(folder, file)))
-  // What is packed is the newest build and the files that point to it. Without this line npm takes the older ones along.
+  // Make `npm pack` include only the newest build and its pointer files.
   const packed = [...entries, ...copies].map((file) => file.split('/')[0])
   replace(join(dist, '.npmignore'), ['/*', ...new Set(packed), name].map((line, at) => (at === 0 ? line : `!/${line}`)).join('\n'))
   clear(dist, new Set([...packed, name, '.npmignore']), nowMs - KEPT_MS)
   return folder
 }
 
-/** Not the process number: containers that share the folder count their processes alike. */
+/** Returns a random file name suffix. A pid would not be unique among containers that share the folder. */
 function drawn() {
   return randomBytes(4).toString('hex')
 }
 
-/** Of all names and contents, so that the same sources give the same folder. */
+/** Hashes all file names and contents, so that identical builds get the same folder. */
 function fingerprint(folder) {
   const hash = createHash('sha256')
   for (const file of filesIn(folder))
@@ -81,7 +81,7 @@ function currentBuild(dist, entry) {
   return name === undefined ? null : join(dist, name)
 }
 
-/** In one step, so that nobody reads half a file. */
+/** Replaces a file atomically. */
 function replace(file, content) {
   mkdirSync(dirname(file), { recursive: true })
   const whole = `${file}.${drawn()}`
@@ -89,7 +89,7 @@ function replace(file, content) {
   renameSync(whole, file)
 }
 
-/** Older builds, drafts of builds that were ended, and what earlier versions left. */
+/** Removes old builds, abandoned drafts and other stale files from `dist/`. */
 function clear(dist, kept, beforeMs) {
   for (const name of readdirSync(dist)) {
     const path = join(dist, name)

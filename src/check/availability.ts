@@ -1,61 +1,63 @@
-/** Who was answered, while what was broken: a report rather than a judgement. */
+/** Availability checkers: a report of how many requests were served after each fault, and a check that all were served in time. */
 import { isEarlierWrite } from '../history/earlier-writes.ts'
-import type { Operation } from '../history/operations.ts'
+import type { HistoryOperation } from '../history/operations.ts'
 import type { FaultEvent, HistoryEvent } from '../history/types.ts'
-import { askedOperations } from './elements.ts'
+import { clientOperations } from './elements.ts'
 import type { Checker, Verdict } from './types.ts'
-import { linesInOrder, nameOfOperation, percent, shareOf, showTime, who } from './words.ts'
+import { clientNameOf, eventsOfOperations, formatCountAndPercent, formatHistoryTime, formatPercentOf, nameOfOperation } from './words.ts'
 
 const NS_PER_MS = 1e6
-/** Operations are told apart by what was done to the cluster before them; a run with more faults than this shows the last ones. */
+/** The report has one phase per fault, and shows only the last ones if there are more than this. */
 const MAX_PHASES = 12
-/** More clients than these that see the same network are told as one. */
-const MAX_ALONE = 3
+/** Clients with the same network conditions share a row if there are more than this many. */
+const MAX_UNGROUPED_CLIENTS = 3
 
-/** The operations that a group of clients began in a stretch of time. */
-export interface Cell {
+/** Statistics of the operations that one group of clients invoked in one time interval. */
+export interface AvailabilityCell {
   readonly group: string
   readonly sinceNs: number
   readonly asked: number
-  /** Answered `ok`, not-found included. */
+  /** Operations that completed `ok`, including not-found. */
   readonly ok: number
-  /** Reads answered that there is nothing. */
+  /** Reads that found no value. */
   readonly notFound: number
   readonly failed: number
   readonly unknown: number
-  /** From the beginning of the stretch until the first of its operations was answered `ok`; null if none was. */
+  /** Time from the start of the interval to its first `ok` completion; null if there was none. */
   readonly firstOkNs: number | null
 }
 
-/** `starts`: where the stretches begin, in order, the first at or before everything; `groupOf` tells the sides apart. */
+/**
+ * `starts` holds the intervals' start times in ascending order, the first at or before all operations. `groupOf` names an operation's
+ * client group.
+ */
 export function availabilityOf(
-  operations: readonly Operation[],
+  operations: readonly HistoryOperation[],
   starts: readonly number[],
-  groupOf: (operation: Operation) => string = ({ invoke }) => who(invoke),
-): Cell[] {
-  const cells = new Map<string, Cell>()
+  groupOf: (operation: HistoryOperation) => string = ({ invoke }) => clientNameOf(invoke),
+): AvailabilityCell[] {
+  const cells = new Map<string, AvailabilityCell>()
   for (const operation of operations) {
     const { time } = operation.invoke
     const sinceNs = starts.findLast((start) => start <= time) ?? 0
     const group = groupOf(operation)
     const id = `${sinceNs} ${group}`
     const cell = cells.get(id) ?? { group, sinceNs, asked: 0, ok: 0, notFound: 0, failed: 0, unknown: 0, firstOkNs: null }
-    cells.set(id, counted(cell, operation))
+    cells.set(id, addOperation(cell, operation))
   }
   return [...cells.values()].sort((a, b) => a.sinceNs - b.sinceNs || (a.group < b.group ? -1 : 1))
 }
 
-/** Stretches of one second each, up to the last operation. */
-export function seconds(operations: readonly Operation[]): number[] {
+export function oneSecondIntervals(operations: readonly HistoryOperation[]): number[] {
   const last = operations.reduce((latest, { invoke }) => Math.max(latest, invoke.time), 0)
   return Array.from({ length: Math.floor(last / 1e9) + 1 }, (_, second) => second * 1e9)
 }
 
-function counted(cell: Cell, { f, outcome, completion, invoke }: Operation): Cell {
+function addOperation(cell: AvailabilityCell, { f, outcome, completion, invoke }: HistoryOperation): AvailabilityCell {
   const ok = outcome === 'ok'
   const untilNs = ok && completion !== null ? completion.time - cell.sinceNs : null
   const first = cell.firstOkNs === null || (untilNs !== null && untilNs < cell.firstOkNs) ? untilNs : cell.firstOkNs
-  // A cas that was refused for its value was answered all the same.
+  // A cas that failed on a value mismatch was still served.
   const differs = outcome === 'fail' && completion?.error === 'differs'
   return {
     ...cell,
@@ -68,84 +70,95 @@ function counted(cell: Cell, { f, outcome, completion, invoke }: Operation): Cel
   }
 }
 
-/** Never invalid: how available is available enough nobody said. */
-export const availability: Checker = {
+/** A report only: it has no threshold, so its verdict is never `invalid`. */
+export const availabilityChecker: Checker = {
   name: 'availability',
   help: 'a report: how many requests got an answer after each fault, and how soon; not-found has a count of its own',
   check: (history, _limits, faults = []) => report(history, faults),
 }
 
-/** What the CAP theorem calls available: whoever asks is answered. */
-export const available: Checker = {
+/** Availability as in the CAP theorem: every request gets a response. */
+export const availableChecker: Checker = {
   name: 'available',
   wantsScene: true,
   help: 'every operation was answered, within a second; not-found is an answer',
-  check: (history, _limits, _faults, scene) => judge(history, scene?.atNs ?? Number.POSITIVE_INFINITY),
+  check: (history, _limits, _faults, scene) => checkAvailable(history, scene?.atNs ?? Number.POSITIVE_INFINITY),
 }
 
-const ENOUGH_NS = 1e9
+const RESPONSE_DEADLINE_NS = 1e9
 
 function report(history: readonly HistoryEvent[], faults: readonly FaultEvent[]): Verdict {
-  const { operations, counts } = askedOperations(history.filter((event) => !isEarlierWrite(event)))
+  const { operations, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
   if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked', witness: [], ...counts }
   return { verdict: 'valid', why: summary(operations), witness: [], rows: rows(operations, faults), ...counts }
 }
 
-/** Of a history that goes on, what is under way has its second too. */
-function judge(history: readonly HistoryEvent[], atNs: number): Verdict {
-  const { operations: all, counts } = askedOperations(history.filter((event) => !isEarlierWrite(event)))
-  const operations = all.filter(({ completion, invoke }) => completion !== null || atNs - invoke.time > ENOUGH_NS)
+/** In a running history, a pending operation counts as late only after its deadline has passed. */
+function checkAvailable(history: readonly HistoryEvent[], atNs: number): Verdict {
+  const { operations: all, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
+  const operations = all.filter(({ completion, invoke }) => completion !== null || atNs - invoke.time > RESPONSE_DEADLINE_NS)
   if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked', witness: [], ...counts }
-  const [first, ...others] = operations.filter((operation) => !inTime(operation))
+  const [first, ...others] = operations.filter((operation) => !isAnsweredInTime(operation))
   if (first === undefined) return { verdict: 'valid', why: `${summary(operations)}, each within a second`, witness: [], ...counts }
   const more = others.length === 0 ? '' : `, and ${others.length} more were not`
-  const why = `${nameOfOperation(first)}, asked at ${showTime(first.invoke.time)}, was not answered within a second${more}: ${summary(operations)}`
-  return { verdict: 'invalid', why, witness: linesInOrder([first]), ...counts }
+  const why = `${nameOfOperation(first)}, asked at ${formatHistoryTime(first.invoke.time)}, was not answered within a second${more}: ${summary(operations)}`
+  return { verdict: 'invalid', why, witness: eventsOfOperations([first]), ...counts }
 }
 
-function inTime({ outcome, completion, invoke }: Operation): boolean {
-  const answeredIt = outcome === 'ok' || (outcome === 'fail' && completion?.error === 'differs')
-  return answeredIt && completion !== null && completion.time - invoke.time <= ENOUGH_NS
+function isAnsweredInTime({ outcome, completion, invoke }: HistoryOperation): boolean {
+  const isAnswered = outcome === 'ok' || (outcome === 'fail' && completion?.error === 'differs')
+  return isAnswered && completion !== null && completion.time - invoke.time <= RESPONSE_DEADLINE_NS
 }
 
-function summary(operations: readonly Operation[]): string {
+function summary(operations: readonly HistoryOperation[]): string {
   const [all] = availabilityOf(operations, [0], () => 'all')
   if (all === undefined) return 'nothing was asked'
-  const words = [`${shareOf(all.ok, all.asked)} answered`]
-  if (all.notFound > 0) words.push(`${all.notFound} of them not-found`)
-  if (all.failed > 0) words.push(`${all.failed} refused`)
-  if (all.unknown > 0) words.push(`${all.unknown} never answered`)
-  return words.join(', ')
+  const parts = [`${formatCountAndPercent(all.ok, all.asked)} answered`]
+  if (all.notFound > 0) parts.push(`${all.notFound} of them not-found`)
+  if (all.failed > 0) parts.push(`${all.failed} refused`)
+  if (all.unknown > 0) parts.push(`${all.unknown} never answered`)
+  return parts.join(', ')
 }
 
-function rows(operations: readonly Operation[], faults: readonly FaultEvent[]): string[][] {
+function rows(operations: readonly HistoryOperation[], faults: readonly FaultEvent[]): string[][] {
   const phases = [{ time: 0, text: 'at first' }, ...faults].slice(-MAX_PHASES)
   const starts = [...new Set(phases.map(({ time }) => time))].sort((a, b) => a - b)
-  const cells = availabilityOf(operations, [0, ...starts], sidesBy(operations, faults))
+  const cells = availabilityOf(operations, [0, ...starts], clientGrouping(operations, faults))
   const nameOf = (sinceNs: number) => phases.findLast(({ time }) => time === sinceNs)?.text ?? 'before'
   const head = ['since', 'who', 'asked', 'ok', 'not-found', 'refused', 'unknown', 'first ok after']
   return [head, ...cells.map((cell) => rowOf(cell, nameOf(cell.sinceNs)))]
 }
 
-/** Clients that some fault names stand alone; the others of a kind, `l1` to `l4`, see the same network and are one. */
-function sidesBy(operations: readonly Operation[], faults: readonly FaultEvent[]): (operation: Operation) => string {
+/** Groups clients by their name's prefix (`l1` to `l4`). A client that is named in a fault gets its own group. */
+function clientGrouping(operations: readonly HistoryOperation[], faults: readonly FaultEvent[]): (operation: HistoryOperation) => string {
   const named = new Set(faults.flatMap(({ text }) => text.match(/\b[a-z]\d+\b/g) ?? []))
   const kinds = new Map<string, Set<string>>()
   const kindOf = (client: string) => client.replace(/\d+$/, '')
   for (const { invoke } of operations) {
-    const client = who(invoke)
+    const client = clientNameOf(invoke)
     if (named.has(client)) continue
     const members = kinds.get(kindOf(client)) ?? new Set()
     kinds.set(kindOf(client), members.add(client))
   }
   return ({ invoke }) => {
-    const client = who(invoke)
+    const client = clientNameOf(invoke)
     const members = kinds.get(kindOf(client))
-    return named.has(client) || members === undefined || members.size <= MAX_ALONE ? client : `${members.size} ${kindOf(client)} clients`
+    return named.has(client) || members === undefined || members.size <= MAX_UNGROUPED_CLIENTS
+      ? client
+      : `${members.size} ${kindOf(client)} clients`
   }
 }
 
-function rowOf({ sinceNs, group, asked, ok, notFound, failed, unknown, firstOkNs }: Cell, name: string): string[] {
+function rowOf({ sinceNs, group, asked, ok, notFound, failed, unknown, firstOkNs }: AvailabilityCell, name: string): string[] {
   const first = firstOkNs === null ? 'never' : `${Math.round(firstOkNs / NS_PER_MS)} ms`
-  return [`${showTime(sinceNs)} ${name}`, group, `${asked}`, percent(ok, asked), `${notFound}`, `${failed}`, `${unknown}`, first]
+  return [
+    `${formatHistoryTime(sinceNs)} ${name}`,
+    group,
+    `${asked}`,
+    formatPercentOf(ok, asked),
+    `${notFound}`,
+    `${failed}`,
+    `${unknown}`,
+    first,
+  ]
 }

@@ -1,18 +1,17 @@
-/** The program that judges a history file for `in-child.ts`. Arguments: the model, and the name of the history on its standard input. */
+/** Entry point of the subprocess that checks a history on its standard input. The arguments are the model and the history's name. */
 import { BadHistory } from '../history/bad-history.ts'
 import { checkHistoryBytes } from './check-file.ts'
 import type { Verdict } from './types.ts'
 
-export type CheckAnswer =
+export type CheckSubprocessResult =
   | { readonly verdict: Verdict }
   | { readonly badHistory: Pick<BadHistory, 'line' | 'why' | 'file'> }
   | { readonly error: string }
 
 const [model = '', name = ''] = process.argv.slice(2)
-// Nobody waits for the verdict any more.
 process.on('disconnect', () => process.exit(0))
 
-async function answer(): Promise<CheckAnswer> {
+async function runCheck(): Promise<CheckSubprocessResult> {
   try {
     return { verdict: await checkHistoryBytes(process.stdin, name, model) }
   } catch (error) {
@@ -21,4 +20,4 @@ async function answer(): Promise<CheckAnswer> {
   }
 }
 
-process.send?.(await answer(), () => process.exit(0))
+process.send?.(await runCheck(), () => process.exit(0))

@@ -1,42 +1,43 @@
-import type { KvOperation, Value } from './kv-steps.ts'
+/** Groups each uniquely valued write with the reads of its value: the clusters of Gibbons and Korach's zone test. */
+import type { KvOperation, RegisterValue } from './kv-steps.ts'
 
-/** A write with unique value and everybody who saw it. Positions are lines of the history. */
-export interface Cluster {
-  readonly value: Value
-  /** Null for the value that was there before the history. */
+/** A write of a unique value and all operations that observed it. Positions are indices into the history. */
+export interface WriteCluster {
+  readonly value: RegisterValue
+  /** The write that produced the value; null for the initial value. */
   readonly writer: KvOperation | null
-  /** The first operation of the cluster that was answered: by then the value had been there. -1 and null: before the history. */
+  /** The earliest completion in the cluster, by which the value had been written. -1 for the initial value. */
   firstEnd: number
   firstEnded: KvOperation | null
-  /** The last operation of the cluster that was asked: from then on the value was still to be there. */
+  /** The latest invocation in the cluster, at which the value had not yet been overwritten. */
   lastBegin: number
   lastBegun: KvOperation | null
-  /** The clusters that a cas leads from and to. */
-  previous: Cluster | null
-  next: Cluster | null
-  /** The first to have seen it, which proves that a write of unknown outcome took effect. */
+  /** The neighbouring clusters in a chain of cas operations. */
+  previous: WriteCluster | null
+  next: WriteCluster | null
+  /** The first observer of the value, which proves that an indeterminate write took effect. */
   seenBy: KvOperation | null
 }
 
-/** An answer that cannot be, with the operations that show it. */
-export interface Violation {
+/** A consistency violation, with the operations that demonstrate it. */
+export interface KeyViolation {
   readonly why: string
   readonly witness: readonly KvOperation[]
 }
 
 export interface UniqueWrites {
-  readonly writers: ReadonlyMap<Value, KvOperation>
+  readonly writers: ReadonlyMap<RegisterValue, KvOperation>
   readonly observations: readonly KvOperation[]
-  /** Deletes that nobody saw: each a value of its own. */
+  /** Deletes that no read observed. Each is treated as the write of a distinct value. */
   readonly deletes: readonly KvOperation[]
 }
 
 /**
- * Null unless every value of this key is written at most once and only gets, puts and cas (refused ones with the value they
- * met) touch it. A delete writes absence again, so it belongs here only while nobody ever saw absence.
+ * Returns null unless the key has only gets, puts and cas operations, and every value is written at most once. A failed cas must report the
+ * value that it found. Deletes all write the same value, so they are allowed only if absence was never observed.
  */
-export function uniqueWrites(operations: readonly KvOperation[], initial: Value): UniqueWrites | null {
-  const writers = new Map<Value, KvOperation>()
+export function findUniqueWrites(operations: readonly KvOperation[], initial: RegisterValue): UniqueWrites | null {
+  const writers = new Map<RegisterValue, KvOperation>()
   const observations: KvOperation[] = []
   const deletes: KvOperation[] = []
   let absenceSeen = false
@@ -68,24 +69,24 @@ export function uniqueWrites(operations: readonly KvOperation[], initial: Value)
   return { writers, observations, deletes }
 }
 
-/** An unknown write took effect only if somebody saw its value, or a cas that took effect started from it. */
-export function tookEffect({ writers, observations }: UniqueWrites): Iterable<KvOperation> {
+/** Returns the writes that took effect. An indeterminate write counts only if its value was read, or consumed by an effective cas. */
+export function effectiveWrites({ writers, observations }: UniqueWrites): Iterable<KvOperation> {
   const all = [...writers.values()]
   if (!all.some(({ open }) => open)) return all
-  const counted = new Set<KvOperation>()
-  const needed: Value[] = []
-  const count = (operation: KvOperation | undefined) => {
-    if (operation === undefined || counted.has(operation)) return
-    counted.add(operation)
+  const effective = new Set<KvOperation>()
+  const needed: RegisterValue[] = []
+  const markEffective = (operation: KvOperation | undefined) => {
+    if (operation === undefined || effective.has(operation)) return
+    effective.add(operation)
     if (operation.step.kind === 'swap') needed.push(operation.step.from)
   }
   for (const { step } of observations) if (step.kind === 'see') needed.push(step.value)
-  for (const operation of all) if (!operation.open) count(operation)
-  for (let value = needed.pop(); value !== undefined; value = needed.pop()) count(writers.get(value))
-  return counted
+  for (const operation of all) if (!operation.open) markEffective(operation)
+  for (let value = needed.pop(); value !== undefined; value = needed.pop()) markEffective(writers.get(value))
+  return effective
 }
 
-export function clusterOf(value: Value, writer: KvOperation | null): Cluster {
+export function createWriteCluster(value: RegisterValue, writer: KvOperation | null): WriteCluster {
   return {
     value,
     writer,
@@ -99,7 +100,7 @@ export function clusterOf(value: Value, writer: KvOperation | null): Cluster {
   }
 }
 
-export function join(cluster: Cluster, observation: KvOperation): void {
+export function addObservation(cluster: WriteCluster, observation: KvOperation): void {
   cluster.seenBy ??= observation
   if (observation.end < cluster.firstEnd) {
     cluster.firstEnd = observation.end
@@ -111,8 +112,8 @@ export function join(cluster: Cluster, observation: KvOperation): void {
   }
 }
 
-/** The same operations, and for each write of unknown outcome somebody who shows that it took effect. */
-export function withEvidence(clusters: ReadonlyMap<Value, Cluster>, witness: readonly KvOperation[]): KvOperation[] {
+/** Extends a witness with an observer of each indeterminate write in it, as proof that the write took effect. */
+export function withEvidence(clusters: ReadonlyMap<RegisterValue, WriteCluster>, witness: readonly KvOperation[]): KvOperation[] {
   const all = new Set(witness)
   for (const operation of all) {
     const { step, open } = operation

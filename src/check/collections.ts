@@ -1,54 +1,56 @@
 /**
- * A history as one of sets: elements are added, sets are read. Either plainly (`add` and `read` of a list), or as the lab's own
- * store is used for it: lists as text, `append cart ,eggs` and `get cart`, where siblings together are one set.
+ * Interprets a history as operations on sets. It accepts Jepsen's `add` and `read`, and lists stored as text in the key-value store
+ * (`append cart ,eggs` and `get cart`), where the set is the union of all siblings.
  */
-import type { Operation } from '../history/operations.ts'
-import { elementOf, elementsOf, someOf, textOf } from './elements.ts'
-import { type VersionGraph, versionGraphs, walkBack } from './lineage.ts'
+import type { HistoryOperation } from '../history/operations.ts'
+import { elementOf, elementsOf, formatElementList, valueTextOf } from './elements.ts'
+import { searchAncestors, type VersionGraph, versionGraphs } from './lineage.ts'
 import { nameOfOperation } from './words.ts'
 
-export interface Addition {
+export interface SetAddition {
   readonly element: string
-  readonly operation: Operation
+  readonly operation: HistoryOperation
 }
 
 export interface SetRead {
-  readonly operation: Operation
-  /** Siblings together: each element once. */
+  readonly operation: HistoryOperation
+  /** The distinct elements of all siblings. */
   readonly elements: ReadonlySet<string>
-  /** Those that a single value holds more than once, and how often; none where a union of siblings can have made that. */
+  /** The count of each duplicated element. Empty if merging siblings could have caused the duplicates. */
   readonly repeated: ReadonlyMap<string, number>
 }
 
-export interface Collection {
-  /** Empty where histories name none. */
+export interface SetHistory {
+  /** The set's key; empty if the history has no keys. */
   readonly key: string
-  readonly additions: readonly Addition[]
-  /** Answered ones, in the order they were asked. */
+  readonly additions: readonly SetAddition[]
+  /** Successful reads, in invocation order. */
   readonly reads: readonly SetRead[]
-  /** Somebody who knew of this addition may have taken the element out again, and was asked to before this position of the history. */
-  mayBeRemoved(addition: Addition, before?: number): boolean
-  /** Why it cannot be read as a set. */
+  /** Whether a write invoked before position `before` may have seen this addition and removed its element. */
+  mayBeRemoved(addition: SetAddition, before?: number): boolean
+  /** The reason why this key cannot be interpreted as a set, or null. */
   readonly refused: string | null
 }
 
 const SEPARATORS = /[\s,;]+/
-const NUMBERS: ReadonlySet<string> = new Set(['add', 'mul'])
+const NUMERIC_OPERATIONS: ReadonlySet<string> = new Set(['add', 'mul'])
 
-export function collectionsOf(operations: readonly Operation[]): Collection[] {
-  if (operations.some(({ f }) => f === 'read')) return [plain(operations)]
+export function setHistoriesOf(operations: readonly HistoryOperation[]): SetHistory[] {
+  if (operations.some(({ f }) => f === 'read')) return [fromAddAndRead(operations)]
   const graphs = versionGraphs(operations)
-  const byKey = new Map<string, Operation[]>()
+  const byKey = new Map<string, HistoryOperation[]>()
   for (const operation of operations) {
     const key = operation.key ?? ''
     const list = byKey.get(key)
     if (list === undefined) byKey.set(key, [operation])
     else list.push(operation)
   }
-  return [...byKey].flatMap(([key, own]) => (own.some(({ f }) => NUMBERS.has(f)) ? [] : [textual(key, own, graphs.get(key))]))
+  return [...byKey].flatMap(([key, keyOperations]) =>
+    keyOperations.some(({ f }) => NUMERIC_OPERATIONS.has(f)) ? [] : [fromTextValues(key, keyOperations, graphs.get(key))],
+  )
 }
 
-function plain(operations: readonly Operation[]): Collection {
+function fromAddAndRead(operations: readonly HistoryOperation[]): SetHistory {
   const adds = operations.filter(({ f, outcome }) => f === 'add' && outcome !== 'fail')
   return {
     key: '',
@@ -61,27 +63,30 @@ function plain(operations: readonly Operation[]): Collection {
   }
 }
 
-function textual(key: string, operations: readonly Operation[], graph: VersionGraph | undefined): Collection {
+function fromTextValues(key: string, operations: readonly HistoryOperation[], graph: VersionGraph | undefined): SetHistory {
   const writes = operations.filter(({ f, outcome }) => outcome !== 'fail' && WRITES.has(f))
-  const unions = (graph?.versions.size ?? 0) > 0
-  const bare = writes.find((operation) => operation.f === 'append' && !parted(writtenText(operation)))
+  const hasSiblings = (graph?.versions.size ?? 0) > 0
+  const unseparated = writes.find((operation) => operation.f === 'append' && !hasSeparator(writtenText(operation)))
   return {
     key,
-    additions: writes.flatMap((operation) => partsOf(writtenText(operation)).map((element) => ({ element, operation }))),
+    additions: writes.flatMap((operation) => splitElements(writtenText(operation)).map((element) => ({ element, operation }))),
     reads: operations.flatMap((operation) =>
-      operation.f === 'get' && operation.outcome === 'ok' ? [readOf(operation, textsOf(operation).map(partsOf), unions)] : [],
+      operation.f === 'get' && operation.outcome === 'ok' ? [readOf(operation, textsOf(operation).map(splitElements), hasSiblings)] : [],
     ),
-    mayBeRemoved: removals(writes, graph),
-    refused: bare === undefined ? null : `${nameOfOperation(bare)} has no comma, semicolon or space to part its element from the others`,
+    mayBeRemoved: removalTest(writes, graph),
+    refused:
+      unseparated === undefined
+        ? null
+        : `${nameOfOperation(unseparated)} has no comma, semicolon or space to part its element from the others`,
   }
 }
 
-/** Begins to look right after the addition: whoever replaced it mostly did it at once. */
-function removals(writes: readonly Operation[], graph: VersionGraph | undefined): Collection['mayBeRemoved'] {
-  const replacing: { readonly operation: Operation; readonly kept: ReadonlySet<string> }[] = []
-  const next = new Map<Operation, number>()
+/** Builds `mayBeRemoved`. The scan starts right after the addition, where a removing write is most likely. */
+function removalTest(writes: readonly HistoryOperation[], graph: VersionGraph | undefined): SetHistory['mayBeRemoved'] {
+  const replacing: { readonly operation: HistoryOperation; readonly kept: ReadonlySet<string> }[] = []
+  const next = new Map<HistoryOperation, number>()
   for (const operation of writes) {
-    const kept = keptBy(operation)
+    const kept = elementsKeptBy(operation)
     if (kept !== null) replacing.push({ operation, kept })
     next.set(operation, replacing.length)
   }
@@ -96,54 +101,54 @@ function removals(writes: readonly Operation[], graph: VersionGraph | undefined)
   }
 }
 
-/** `a, which nobody added`; `a before anybody asked to add it`. */
-export function shownTooEarly({ additions }: Collection, elements: readonly string[]): string {
+/** Returns `a, which nobody added` or `a before anybody asked to add it`. */
+export function describeUnexpectedElements({ additions }: SetHistory, elements: readonly string[]): string {
   const later = elements.every((element) => additions.some((addition) => addition.element === element))
-  return `${someOf(elements)}${later ? ' before anybody asked to add it' : ', which nobody added'}`
+  return `${formatElementList(elements)}${later ? ' before anybody asked to add it' : ', which nobody added'}`
 }
 
 const WRITES: ReadonlySet<string> = new Set(['put', 'append', 'resolve', 'cas', 'del'])
 
-function readOf(operation: Operation, lists: readonly (readonly string[])[], unions: boolean): SetRead {
+function readOf(operation: HistoryOperation, lists: readonly (readonly string[])[], hasSiblings: boolean): SetRead {
   const all = lists.flat()
   const elements = new Set(all)
-  return { operation, elements, repeated: unions || elements.size === all.length ? new Map() : repeatedIn(all) }
+  return { operation, elements, repeated: hasSiblings || elements.size === all.length ? new Map() : duplicatesIn(all) }
 }
 
-function repeatedIn(list: readonly string[]): Map<string, number> {
+function duplicatesIn(list: readonly string[]): Map<string, number> {
   const counts = new Map<string, number>()
   for (const element of list) counts.set(element, (counts.get(element) ?? 0) + 1)
   return new Map([...counts].filter(([, count]) => count > 1))
 }
 
-function partsOf(text: string | null): string[] {
+function splitElements(text: string | null): string[] {
   return text === null ? [] : text.split(SEPARATORS).filter((part) => part !== '')
 }
 
-function parted(text: string | null): boolean {
+function hasSeparator(text: string | null): boolean {
   return text === null || /^[\s,;]|[\s,;]$/.test(text)
 }
 
-function textsOf({ completion }: Operation): (string | null)[] {
+function textsOf({ completion }: HistoryOperation): (string | null)[] {
   const value = completion?.value
-  return (Array.isArray(value) ? value : [value]).map(textOf)
+  return (Array.isArray(value) ? value : [value]).map(valueTextOf)
 }
 
-function writtenText({ f, invoke }: Operation): string | null {
+function writtenText({ f, invoke }: HistoryOperation): string | null {
   const value = f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value
-  return textOf(value)
+  return valueTextOf(value)
 }
 
-/** What a write that replaces leaves in the set; null for one that only adds, or makes one set of several. */
-function keptBy(operation: Operation): ReadonlySet<string> | null {
+/** Returns the elements that an overwriting write keeps. Returns null for an append or a merge of siblings, which remove nothing. */
+function elementsKeptBy(operation: HistoryOperation): ReadonlySet<string> | null {
   if (operation.f === 'append' || (operation.f === 'resolve' && operation.invoke.value === null)) return null
-  return new Set(partsOf(writtenText(operation)))
+  return new Set(splitElements(writtenText(operation)))
 }
 
-/** Where the store tells what replaced what, by that; else by time alone. */
-function mayFollow(graph: VersionGraph | undefined, later: Operation, earlier: Operation): boolean {
+/** Whether `later` may have overwritten `earlier`. Uses version lineage if there is any, and real-time order otherwise. */
+function mayFollow(graph: VersionGraph | undefined, later: HistoryOperation, earlier: HistoryOperation): boolean {
   const [made, older] = [later, earlier].map(({ completion }) => completion?.lineage?.made)
   if (graph === undefined || made === undefined || older === undefined) return later.end > earlier.begin
-  const { found, vague } = walkBack(graph, [made], [older])
+  const { found, vague } = searchAncestors(graph, [made], [older])
   return vague || found.has(older)
 }

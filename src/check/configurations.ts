@@ -1,85 +1,87 @@
-/** How many of a configuration's bits share one number: thirty keep it a small integer in every engine. */
+/** Bits per word of a bit set. Thirty bits fit a small integer in every JavaScript engine. */
 export const WORD_BITS = 30
 
 /**
- * One way the store may stand just before a return: what it holds, which pending operations have taken effect, which pending
- * plain writes may vanish because another one overwrote them unseen, and how many of each class of unknown ones were used.
+ * A state of the linearizability search just before a return. `state` is the register's value and `done` the pending operations already
+ * linearized. `hidden` marks pending writes that may have been overwritten unobserved, and `used` counts the linearized operations of each
+ * indeterminate class.
  */
-export interface Configuration {
-  /** Index of the return it stands before. */
+export interface SearchConfiguration {
+  /** Index of the next return to process. */
   readonly at: number
   readonly state: number
   readonly done: readonly number[]
   readonly hidden: readonly number[]
   readonly used: readonly number[]
   /**
-   * 0: free. Otherwise something was done only because somebody is to notice, and nobody has yet: 1 and the number of unknown
-   * operations since. It may neither move on nor be overwritten before somebody does.
+   * Nonzero if an operation was linearized speculatively and its value has not been observed yet: 1 plus the number of indeterminate
+   * updates since. The search may neither advance nor overwrite the value until it is observed.
    */
   readonly promise: number
-  /** The action that put the value there, for explanations: an index of a return, or `-2 - class`; -1 for the initial value. */
+  /** The action that wrote the current value, for explanations: the index of a return, `-2 - class`, or -1 for the initial value. */
   readonly writer: number
 }
 
-type Seen = Pick<Configuration, 'hidden' | 'used' | 'promise'>
+type CacheEntry = Pick<SearchConfiguration, 'hidden' | 'used' | 'promise'>
 
-/** A long list would cost more to scan than the search it saves. */
+/** Limit on dominance comparisons per lookup. A longer scan would cost more than it saves. */
 const MAX_COMPARED = 128
 
 /**
- * The configurations met before, by return. One that can do whatever another can, and more, makes the other needless: same
- * value and same operations done, at least as many that may vanish, at most as many unknown ones spent.
+ * The visited configurations, by return. One configuration dominates another if it has the same value and `done` set, a superset of hidden
+ * writes, and has used no more indeterminate operations.
  */
-export class SeenConfigurations {
-  readonly #byReturn = new Map<number, Map<string, Seen[]>>()
+export class ConfigurationCache {
+  readonly #byReturn = new Map<number, Map<string, CacheEntry[]>>()
   readonly #sizes = new Map<number, number>()
   #floor = 0
-  #held = 0
+  #size = 0
 
-  get held(): number {
-    return this.#held
+  get size(): number {
+    return this.#size
   }
 
-  /** False if this one, or a better one, was met before. */
-  add(configuration: Configuration): boolean {
+  /** Records a configuration. Returns false if it, or one that dominates it, was already visited. */
+  add(configuration: SearchConfiguration): boolean {
     const { at, state, done, hidden, used, promise } = configuration
-    let here = this.#byReturn.get(at)
-    if (here === undefined) {
-      here = new Map()
-      this.#byReturn.set(at, here)
+    let atReturn = this.#byReturn.get(at)
+    if (atReturn === undefined) {
+      atReturn = new Map()
+      this.#byReturn.set(at, atReturn)
     }
     const key = `${state}/${done.join('.')}`
-    const seen = here.get(key)
-    if (seen === undefined) here.set(key, [{ hidden, used, promise }])
+    const seen = atReturn.get(key)
+    if (seen === undefined) atReturn.set(key, [{ hidden, used, promise }])
     else {
       for (let i = Math.max(0, seen.length - MAX_COMPARED); i < seen.length; i++) {
         const other = seen[i]
-        if (other !== undefined && other.promise <= promise && covers(other.hidden, hidden) && atMost(other.used, used)) return false
+        if (other !== undefined && other.promise <= promise && isSuperset(other.hidden, hidden) && isPointwiseAtMost(other.used, used))
+          return false
       }
       seen.push({ hidden, used, promise })
     }
-    this.#held += 1
+    this.#size += 1
     this.#sizes.set(at, (this.#sizes.get(at) ?? 0) + 1)
     return true
   }
 
-  /** Nothing before this return will be met again. */
+  /** Frees the entries before return `at`, which the search will not visit again. */
   forgetBefore(at: number): void {
     for (; this.#floor < at; this.#floor++) {
-      this.#held -= this.#sizes.get(this.#floor) ?? 0
+      this.#size -= this.#sizes.get(this.#floor) ?? 0
       this.#sizes.delete(this.#floor)
       this.#byReturn.delete(this.#floor)
     }
   }
 }
 
-function covers(more: readonly number[], less: readonly number[]): boolean {
-  for (let i = 0; i < less.length; i++) if (((less[i] ?? 0) & ~(more[i] ?? 0)) !== 0) return false
+function isSuperset(superset: readonly number[], subset: readonly number[]): boolean {
+  for (let i = 0; i < subset.length; i++) if (((subset[i] ?? 0) & ~(superset[i] ?? 0)) !== 0) return false
   return true
 }
 
-function atMost(few: readonly number[], many: readonly number[]): boolean {
-  for (let i = 0; i < many.length; i++) if ((few[i] ?? 0) > (many[i] ?? 0)) return false
+function isPointwiseAtMost(a: readonly number[], b: readonly number[]): boolean {
+  for (let i = 0; i < b.length; i++) if ((a[i] ?? 0) > (b[i] ?? 0)) return false
   return true
 }
 

@@ -1,22 +1,25 @@
-/** Writes that their clients sent without a number: each copy that arrives is carried out, so one write may count more than once. */
-import type { Operation } from '../history/operations.ts'
-import { copiesIn } from '../modes/rpc.ts'
+/** Explains violations caused by writes without a sequence number. Servers cannot deduplicate them, so each retry is applied again. */
+import type { HistoryOperation } from '../history/operations.ts'
+import { sentCopiesOf } from '../modes/rpc.ts'
 import type { KvOperation } from './kv-steps.ts'
-import { deed } from './phrases.ts'
+import { describeOperation } from './phrases.ts'
 
-/** How many times it was sent, if each of them may have counted; 0 for any other operation. */
-export function copiesOf({ completion }: Operation): number {
-  return copiesIn(completion?.facts) ?? 0
+/** Returns how often a write without a sequence number was sent, or 0 for any other operation. */
+export function unsequencedSendsOf({ completion }: HistoryOperation): number {
+  return sentCopiesOf(completion?.facts) ?? 0
 }
 
-/** Ends the sentence on a violation with the write that clients let happen more than once, where there is one. */
-export function whyRepeated(shown: readonly KvOperation[], all: readonly Operation[]): string {
-  const one = mostCopies(shown.map(({ operation }) => operation)) ?? mostCopies(all)
-  if (one === null) return ''
-  const copies = copiesOf(one)
-  return `. ${deed(one)} was sent ${copies === 1 ? 'once' : `${copies} times`} and without a number: such a write counts each time that it arrives`
+/** Returns a sentence to append to a violation that names a write which may have been applied twice. Empty if there is none. */
+export function explainDuplicateWrite(witness: readonly KvOperation[], all: readonly HistoryOperation[]): string {
+  const operation = mostOftenSent(witness.map(({ operation }) => operation)) ?? mostOftenSent(all)
+  if (operation === null) return ''
+  const sends = unsequencedSendsOf(operation)
+  return `. ${describeOperation(operation)} was sent ${sends === 1 ? 'once' : `${sends} times`} and without a number: such a write counts each time that it arrives`
 }
 
-function mostCopies(operations: readonly Operation[]): Operation | null {
-  return operations.reduce<Operation | null>((most, one) => (copiesOf(one) > (most === null ? 0 : copiesOf(most)) ? one : most), null)
+function mostOftenSent(operations: readonly HistoryOperation[]): HistoryOperation | null {
+  return operations.reduce<HistoryOperation | null>(
+    (best, operation) => (unsequencedSendsOf(operation) > (best === null ? 0 : unsequencedSendsOf(best)) ? operation : best),
+    null,
+  )
 }

@@ -1,21 +1,20 @@
 import Big from 'big.js'
-import { isClosingRead } from '../history/closing-reads.ts'
-import type { Operation } from '../history/operations.ts'
+import { isFinalRead } from '../history/closing-reads.ts'
+import type { HistoryOperation } from '../history/operations.ts'
 import type { HistoryEvent } from '../history/types.ts'
-import { copiesOf } from './copies.ts'
-import { type Counter, countersOf } from './counters.ts'
-import { countedOperations, linesOfOperations } from './elements.ts'
-import { placed } from './phrases.ts'
+import { unsequencedSendsOf } from './copies.ts'
+import { type CounterHistory, counterHistoriesOf } from './counters.ts'
+import { dataOperations, witnessOf } from './elements.ts'
+import { describeClientAndTime } from './phrases.ts'
 import type { Checker, Verdict } from './types.ts'
 import { plural } from './words.ts'
 
 /**
- * A counter that only grows: a read lies between the adds acknowledged before it was asked and the adds asked before it was answered. An add
- * that its client sent without a number may have counted more than once, and then there is no upper bound. Unknown if something was
- * subtracted: then these bounds prove nothing. In the lab's own store each key is a counter, and a put by a client that had read the number is
- * an add of the difference: what else a store can do that knows no add.
+ * Checks a grow-only counter: a read must lie between the sum of adds acknowledged before its invocation and the sum of adds invoked before
+ * its completion. An add without a sequence number may be applied twice, which removes the upper bound. The verdict is `unknown` if an
+ * amount is negative. In the key-value store each key is a counter, and a read followed by a put counts as an add of the difference.
  */
-export const counter: Checker = {
+export const counterChecker: Checker = {
   name: 'counter',
   wantsReads: 'every-key',
   help: 'add (never negative) and read, or get, add one, put: no read below the acknowledged adds or above the attempted ones',
@@ -23,69 +22,70 @@ export const counter: Checker = {
 }
 
 function checkCounter(history: readonly HistoryEvent[]): Verdict {
-  const { operations, counts } = countedOperations(history)
-  const all = countersOf(operations)
+  const { operations, counts } = dataOperations(history)
+  const all = counterHistoriesOf(operations)
   const counters = all.filter(({ additions }) => additions.every(({ amount }) => amount.gte(0)))
-  const breaches = counters.flatMap((one) => outOfBounds(one) ?? [])
-  // A read of the lab itself that is too low may only have missed a copy; any other breach stands by itself.
-  const breach = breaches.find(({ missed }) => !missed) ?? breaches[0]
-  if (breach !== undefined) {
-    const { counter: one, read, value, least, most, missed } = breach
-    const why = `${named(one)}a read ${placed(read)} answered ${value.toFixed()}, where the adds allow ${least.toFixed()} to ${most.toFixed()}`
-    const more = { ...(missed ? { missed } : {}), ...(one.key === '' ? {} : { key: one.key }) }
-    return { verdict: 'invalid', why, witness: linesOfOperations([read]), ...more, ...counts }
+  const violations = counters.flatMap((counter) => findOutOfBoundsRead(counter) ?? [])
+  // Prefer other violations to a final read that is too low, which may only have missed a replica.
+  const violation = violations.find(({ missed }) => !missed) ?? violations[0]
+  if (violation !== undefined) {
+    const { counter, read, value, least, most, missed } = violation
+    const why = `${keyPrefix(counter)}a read ${describeClientAndTime(read)} answered ${value.toFixed()}, where the adds allow ${least.toFixed()} to ${most.toFixed()}`
+    const details = { ...(missed ? { missed } : {}), ...(counter.key === '' ? {} : { key: counter.key }) }
+    return { verdict: 'invalid', why, witness: witnessOf([read]), ...details, ...counts }
   }
   const unknown = (why: string): Verdict => ({ verdict: 'unknown', why, witness: [], ...counts })
-  const decreased = all.find((one) => !counters.includes(one))
-  if (decreased !== undefined) return unknown(`${named(decreased)}the counter was also decreased`)
+  const decreased = all.find((counter) => !counters.includes(counter))
+  if (decreased !== undefined) return unknown(`${keyPrefix(decreased)}the counter was also decreased`)
   if (all.length === 0) return unknown('no key is a counter: a number that is only added to')
-  const [reads, adds] = [counters.flatMap((one) => one.reads).length, counters.flatMap((one) => one.additions).length]
+  const [reads, adds] = [counters.flatMap((counter) => counter.reads).length, counters.flatMap((counter) => counter.additions).length]
   if (reads === 0) return unknown('the counter was never read')
   return {
     verdict: 'valid',
-    why: `${plural(reads, 'read lies', 'reads lie')} within what ${plural(adds, 'add allows', 'adds allow')}${repeatedWords(counters)}`,
+    why: `${plural(reads, 'read lies', 'reads lie')} within what ${plural(adds, 'add allows', 'adds allow')}${describeUnsequencedAdds(counters)}`,
     witness: [],
     ...counts,
   }
 }
 
-function repeatedWords(counters: readonly Counter[]): string {
-  const without = counters.flatMap(({ additions }) => additions.filter(({ operation }) => copiesOf(operation) > 0)).length
-  return without === 0 ? '' : `; ${without} of them had no number, and may have counted more than once`
+function describeUnsequencedAdds(counters: readonly CounterHistory[]): string {
+  const unsequenced = counters.flatMap(({ additions }) => additions.filter(({ operation }) => unsequencedSendsOf(operation) > 0)).length
+  return unsequenced === 0 ? '' : `; ${unsequenced} of them had no number, and may have counted more than once`
 }
 
-function named({ key }: Counter): string {
+function keyPrefix({ key }: CounterHistory): string {
   return key === '' ? '' : `${key}: `
 }
 
-interface Breach {
-  readonly counter: Counter
-  readonly read: Operation
+interface BoundsViolation {
+  readonly counter: CounterHistory
+  readonly read: HistoryOperation
   readonly value: Big
   readonly least: Big
   readonly most: Big
   readonly missed: boolean
 }
 
-/** The first read that cannot be; one of the lab that is too low only where there is no other. */
-function outOfBounds(one: Counter): Breach | null {
-  const low = runningSum(one.additions.map(({ operation, amount }) => ({ at: operation.end, amount })))
-  const high = runningSum(one.additions.map(({ operation, amount }) => ({ at: operation.begin, amount })))
-  const repeatedFrom = one.additions.find(({ operation }) => copiesOf(operation) > 0)?.operation.begin ?? Number.POSITIVE_INFINITY
-  let missing: Breach | null = null
-  for (const { operation: read, value } of one.reads) {
+/** Returns the first read outside its bounds. A final read that is too low is returned only if there is no other. */
+function findOutOfBoundsRead(counter: CounterHistory): BoundsViolation | null {
+  const low = prefixSums(counter.additions.map(({ operation, amount }) => ({ at: operation.end, amount })))
+  const high = prefixSums(counter.additions.map(({ operation, amount }) => ({ at: operation.begin, amount })))
+  const repeatedFrom =
+    counter.additions.find(({ operation }) => unsequencedSendsOf(operation) > 0)?.operation.begin ?? Number.POSITIVE_INFINITY
+  let missing: BoundsViolation | null = null
+  for (const { operation: read, value } of counter.reads) {
     const [least, most] = [low(read.begin), high(read.end)]
     if (value.gte(least) && (read.end > repeatedFrom || value.lte(most))) continue
-    const missed = value.lt(least) && isClosingRead(read.invoke)
-    const breach = { counter: one, read, value, least, most, missed }
-    if (!missed) return breach
-    missing ??= breach
+    const missed = value.lt(least) && isFinalRead(read.invoke)
+    const violation = { counter, read, value, least, most, missed }
+    if (!missed) return violation
+    missing ??= violation
   }
   return missing
 }
 
-/** The sum of what stands before a position, by binary search. */
-function runningSum(items: readonly { readonly at: number; readonly amount: Big }[]): (position: number) => Big {
+/** Returns a function that sums the amounts before a history position, by binary search. */
+function prefixSums(items: readonly { readonly at: number; readonly amount: Big }[]): (position: number) => Big {
   const sorted = items.toSorted((a, b) => a.at - b.at)
   const sums = [new Big(0)]
   for (const { amount } of sorted) sums.push(amount.plus(sums.at(-1) ?? 0))

@@ -1,55 +1,55 @@
-/** A history as one of counters that are added to and read. */
+/** Interprets a history as adds and reads on counters. */
 import Big from 'big.js'
-import type { Operation } from '../history/operations.ts'
-import { compute, parseDecimal } from '../machine/decimal.ts'
-import { answeredNumber, askedNumber, textOf } from './elements.ts'
-import { type VersionGraph, versionGraphs, writtenBy } from './lineage.ts'
+import type { HistoryOperation } from '../history/operations.ts'
+import { computeDecimal, parseDecimal } from '../machine/decimal.ts'
+import { invokedNumber, returnedNumber, valueTextOf } from './elements.ts'
+import { type VersionGraph, valueOfVersion, versionGraphs } from './lineage.ts'
 
-export interface Counter {
-  /** Empty where histories name none. */
+export interface CounterHistory {
+  /** The counter's key; empty if the history has no keys. */
   readonly key: string
-  /** Those of unknown outcome included. */
-  readonly additions: readonly { readonly operation: Operation; readonly amount: Big }[]
-  readonly reads: readonly { readonly operation: Operation; readonly value: Big }[]
+  /** Acknowledged and indeterminate adds. */
+  readonly additions: readonly { readonly operation: HistoryOperation; readonly amount: Big }[]
+  readonly reads: readonly { readonly operation: HistoryOperation; readonly value: Big }[]
 }
 
-export function countersOf(operations: readonly Operation[]): Counter[] {
-  if (isPlain(operations)) return [plain(operations)]
+export function counterHistoriesOf(operations: readonly HistoryOperation[]): CounterHistory[] {
+  if (isAddAndRead(operations)) return [fromAddAndRead(operations)]
   const graphs = versionGraphs(operations)
-  const byKey = new Map<string, Operation[]>()
+  const byKey = new Map<string, HistoryOperation[]>()
   for (const operation of operations) {
     if (operation.key === null) continue
     const list = byKey.get(operation.key)
     if (list === undefined) byKey.set(operation.key, [operation])
     else list.push(operation)
   }
-  return [...byKey].flatMap(([key, own]) => textual(key, own, graphs.get(key)) ?? [])
+  return [...byKey].flatMap(([key, keyOperations]) => fromTextValues(key, keyOperations, graphs.get(key)) ?? [])
 }
 
-/** Nobody asks for a key: it may only be that nobody read. */
-function isPlain(operations: readonly Operation[]): boolean {
+/** Whether this is Jepsen's counter workload: it has `read` operations, or only adds without a key. */
+function isAddAndRead(operations: readonly HistoryOperation[]): boolean {
   return (
     operations.some(({ f }) => f === 'read') || (operations.length > 0 && operations.every(({ f, key }) => f === 'add' && key === null))
   )
 }
 
-function plain(operations: readonly Operation[]): Counter {
+function fromAddAndRead(operations: readonly HistoryOperation[]): CounterHistory {
   const adds = operations.filter(({ f, outcome }) => f === 'add' && outcome !== 'fail')
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
   return {
     key: '',
-    additions: adds.map((operation) => ({ operation, amount: askedNumber(operation) })),
-    reads: reads.map((operation) => ({ operation, value: answeredNumber(operation) })),
+    additions: adds.map((operation) => ({ operation, amount: invokedNumber(operation) })),
+    reads: reads.map((operation) => ({ operation, value: returnedNumber(operation) })),
   }
 }
 
 const REPLACES: ReadonlySet<string> = new Set(['put', 'resolve'])
 
-/** Null for a key that is no counter: something else than numbers was written, or replaced without a look. */
-function textual(key: string, operations: readonly Operation[], graph: VersionGraph | undefined): Counter | null {
-  const additions: { operation: Operation; amount: Big }[] = []
-  const reads: { operation: Operation; value: Big }[] = []
-  const beginning = firstPut(operations)
+/** Returns null if the key is not a counter: it has non-numeric values, or overwrites whose previous value is unknown. */
+function fromTextValues(key: string, operations: readonly HistoryOperation[], graph: VersionGraph | undefined): CounterHistory | null {
+  const additions: { operation: HistoryOperation; amount: Big }[] = []
+  const reads: { operation: HistoryOperation; value: Big }[] = []
+  const initialPut = firstPut(operations)
   for (const operation of operations) {
     if (operation.outcome === 'fail') continue
     if (operation.f === 'get') {
@@ -59,53 +59,55 @@ function textual(key: string, operations: readonly Operation[], graph: VersionGr
       reads.push({ operation, value })
       continue
     }
-    const amount = operation === beginning ? numberIn(operation.invoke.value) : amountOf(operation, graph)
+    const amount = operation === initialPut ? parseNumber(operation.invoke.value) : amountOf(operation, graph)
     if (amount === null) return null
     additions.push({ operation, amount })
   }
   return additions.length === 0 ? null : { key, additions, reads }
 }
 
-/** `put votes 0`, answered before anything else was written, replaces nothing: the counter begins there. */
-function firstPut(operations: readonly Operation[]): Operation | null {
+/** Returns the put that initializes the counter (`put votes 0`), if it completed before any other write began. */
+function firstPut(operations: readonly HistoryOperation[]): HistoryOperation | null {
   const [first, second] = operations.filter(({ f, outcome }) => f !== 'get' && outcome !== 'fail')
   return first?.f === 'put' && first.end < (second?.begin ?? Number.POSITIVE_INFINITY) ? first : null
 }
 
-function amountOf(operation: Operation, graph: VersionGraph | undefined): Big | null {
+function amountOf(operation: HistoryOperation, graph: VersionGraph | undefined): Big | null {
   const { value } = operation.invoke
-  // Rounded as the store does it.
-  if (operation.f === 'add') return numberIn(compute('0', 'add', textOf(value) ?? ''))
+  // Round the amount as the store does.
+  if (operation.f === 'add') return parseNumber(computeDecimal('0', 'add', valueTextOf(value) ?? ''))
   return REPLACES.has(operation.f) ? difference(operation, graph) : null
 }
 
-/** By how much a write raised the highest of what its client held. */
-function difference({ invoke, completion }: Operation, graph: VersionGraph | undefined): Big | null {
-  const value = numberIn(invoke.value)
+/** Returns the written value minus the highest of the versions that the write replaced. */
+function difference({ invoke, completion }: HistoryOperation, graph: VersionGraph | undefined): Big | null {
+  const value = parseNumber(invoke.value)
   const over = completion?.lineage?.over
   if (value === null || graph === undefined || over === undefined) return null
-  const held = over.map((name) => graph.versions.get(name)).map((version) => (version === undefined ? undefined : writtenBy(version)))
-  const before = highest(held.map((text) => text ?? null))
+  const overwritten = over
+    .map((name) => graph.versions.get(name))
+    .map((version) => (version === undefined ? undefined : valueOfVersion(version)))
+  const before = highest(overwritten.map((text) => text ?? null))
   return before === null ? null : value.minus(before)
 }
 
-/** Siblings of a counter that only grows: the highest is what is known. Absence counts for nothing. */
+/** Merges the siblings of a grow-only counter by taking the maximum. An absent value counts as 0. */
 function highest(texts: readonly (string | null)[]): Big | null {
-  let most = new Big(0)
+  let max = new Big(0)
   for (const text of texts) {
     if (text === null) continue
-    const value = numberIn(text)
+    const value = parseNumber(text)
     if (value === null) return null
-    if (value.gt(most)) most = value
+    if (value.gt(max)) max = value
   }
-  return most
+  return max
 }
 
 function textsOf(value: unknown): (string | null)[] {
-  return (Array.isArray(value) ? value : [value]).map(textOf)
+  return (Array.isArray(value) ? value : [value]).map(valueTextOf)
 }
 
-function numberIn(value: unknown): Big | null {
-  const text = textOf(value)
+function parseNumber(value: unknown): Big | null {
+  const text = valueTextOf(value)
   return text === null ? null : parseDecimal(text)
 }

@@ -1,7 +1,7 @@
 import type { CheckLimits } from './types.ts'
 
-/** One budget for a whole check: the keys of a history share its time, each has the configurations to itself. */
-export class Deadline {
+/** The resource limits of one check. All keys share the time limit; the limit on configurations applies per key. */
+export class SearchBudget {
   readonly #limits: CheckLimits
   readonly #endMs: number
   readonly #nowMs: () => number
@@ -12,7 +12,7 @@ export class Deadline {
     this.#endMs = nowMs() + limits.timeMs
   }
 
-  /** Why the check must stop, or null. */
+  /** Returns the reason why the check must stop, or null if it may continue. */
   exceeded(configurations = 0): string | null {
     if (configurations > this.#limits.configurations) return `more than ${this.#limits.configurations} configurations to consider`
     if (this.#nowMs() >= this.#endMs) return `no answer within ${this.#limits.timeMs} ms`

@@ -1,19 +1,20 @@
+/** Lifts a checker of one object to a history with many independent keys, like Jepsen's `independent/checker`. */
 import type { HistoryEvent } from '../history/types.ts'
-import { checkPart } from './part.ts'
+import { checkSubhistory } from './part.ts'
 import type { Checker, Verdict } from './types.ts'
 
-/** Operations of workloads that are about one thing; the lab's own store has other words, and keys of its own. */
-const ABOUT_ONE: ReadonlySet<string> = new Set(['read', 'enqueue', 'dequeue', 'transfer', 'push', 'take', 'done', 'queue'])
+/** Operations of single-object workloads. Checkers handle the keys of key-value operations themselves. */
+const SINGLE_OBJECT_OPERATIONS: ReadonlySet<string> = new Set(['read', 'enqueue', 'dequeue', 'transfer', 'push', 'take', 'done', 'queue'])
 
-/** The same model where a history has many keys: a set, a counter or a queue each. A key that `isUnused` counts only where all are. */
-export function eachKey(checker: Checker, isUnused: (verdict: Verdict) => boolean = () => false): Checker {
+/** Applies `checker` to each key separately. A key whose verdict satisfies `isUnused` is ignored, unless all keys do. */
+export function perKey(checker: Checker, isUnused: (verdict: Verdict) => boolean = () => false): Checker {
   return {
     ...checker,
-    check(history, limits, ...more) {
-      if (!history.some(({ f, key }) => key !== null && ABOUT_ONE.has(f))) return checker.check(history, limits, ...more)
+    check(history, limits, ...rest) {
+      if (!history.some(({ f, key }) => key !== null && SINGLE_OBJECT_OPERATIONS.has(f))) return checker.check(history, limits, ...rest)
       const keys = [...positionsByKey(history)]
-      return together(
-        keys.map(([key, places]) => [key, checkPart(checker, history, places, limits, ...more)]),
+      return mergeVerdicts(
+        keys.map(([key, positions]) => [key, checkSubhistory(checker, history, positions, limits, ...rest)]),
         isUnused,
       )
     },
@@ -23,15 +24,15 @@ export function eachKey(checker: Checker, isUnused: (verdict: Verdict) => boolea
 function positionsByKey(history: readonly HistoryEvent[]): Map<string, number[]> {
   const keys = new Map<string, number[]>()
   for (const [at, { key }] of history.entries()) {
-    const places = keys.get(key ?? '')
-    if (places === undefined) keys.set(key ?? '', [at])
-    else places.push(at)
+    const positions = keys.get(key ?? '')
+    if (positions === undefined) keys.set(key ?? '', [at])
+    else positions.push(at)
   }
   return keys
 }
 
-/** The worst of them, with the name of its key. */
-function together(all: readonly (readonly [string, Verdict])[], isUnused: (verdict: Verdict) => boolean): Verdict {
+/** Returns the worst verdict, prefixed with its key. */
+function mergeVerdicts(all: readonly (readonly [string, Verdict])[], isUnused: (verdict: Verdict) => boolean): Verdict {
   const used = all.filter(([, verdict]) => !isUnused(verdict))
   const verdicts = used.length > 0 ? used : all
   const sum = (count: (verdict: Verdict) => number): number => all.reduce((total, [, verdict]) => total + count(verdict), 0)

@@ -1,76 +1,76 @@
+/** Helpers that the checkers share to select a history's operations and read their values. */
 import Big from 'big.js'
 import { BadHistory } from '../history/bad-history.ts'
-import { isClosingRead } from '../history/closing-reads.ts'
+import { isFinalRead } from '../history/closing-reads.ts'
 import { canonicalText } from '../history/file/values.ts'
-import { type Operation, pairOperations } from '../history/operations.ts'
+import { type HistoryOperation, pairOperations } from '../history/operations.ts'
 import type { HistoryEvent } from '../history/types.ts'
 import { parseDecimal } from '../machine/decimal.ts'
 import type { Verdict } from './types.ts'
-import { linesInOrder, showValue } from './words.ts'
+import { eventsOfOperations, formatHistoryValue } from './words.ts'
 
-/** Pairs, but for what was asked of the cluster and not of its data, and the counts that every verdict carries. */
-export function countedOperations(history: readonly HistoryEvent[]): {
-  operations: Operation[]
+/** Pairs events into operations, drops cluster administration, and computes the counts for a verdict. */
+export function dataOperations(history: readonly HistoryEvent[]): {
+  operations: HistoryOperation[]
   counts: Pick<Verdict, 'operations' | 'open'>
 } {
   const operations = pairOperations(history).filter(({ invoke }) => invoke.about === undefined)
   return { operations, counts: countsOf(operations) }
 }
 
-/** The same of what people and loads asked: for checks of how they were served, which the lab's own closing reads say nothing of. */
-export function askedOperations(history: readonly HistoryEvent[]): ReturnType<typeof countedOperations> {
-  const { operations: all } = countedOperations(history)
-  const operations = all.filter(({ invoke }) => !isClosingRead(invoke))
+/** Like `dataOperations`, but without the lab's final reads, which say nothing about how clients were served. */
+export function clientOperations(history: readonly HistoryEvent[]): ReturnType<typeof dataOperations> {
+  const { operations: all } = dataOperations(history)
+  const operations = all.filter(({ invoke }) => !isFinalRead(invoke))
   return { operations, counts: countsOf(operations) }
 }
 
-function countsOf(operations: readonly Operation[]): Pick<Verdict, 'operations' | 'open'> {
+function countsOf(operations: readonly HistoryOperation[]): Pick<Verdict, 'operations' | 'open'> {
   return { operations: operations.length, open: operations.filter(({ outcome }) => outcome === 'info').length }
 }
 
-/** Elements as text. Strings that would then equal another value are told apart before, in `comparable.ts`. */
+/** Converts an element to text. `normalizeValues` has already marked strings that look like other values. */
 export function elementOf(value: unknown): string {
   return typeof value === 'string' ? value : canonicalText(value)
 }
 
-/** What a read of a collection answered. */
-export function elementsOf(read: Operation): string[] {
+export function elementsOf(read: HistoryOperation): string[] {
   const value = read.completion?.value
-  if (!Array.isArray(value)) throw new BadHistory(answerLine(read), 'a read of a set must answer a list')
+  if (!Array.isArray(value)) throw new BadHistory(completionLine(read), 'a read of a set must answer a list')
   return value.map(elementOf)
 }
 
-/** Of its question. Digits may stand in quotes: a number beyond 2^53 does. */
-export function askedNumber(operation: Operation): Big {
-  return bigOf(operation.invoke.value, operation.f, operation.begin + 1)
+/** Parses the invocation's value as a number. Quoted digits are accepted, as needed beyond 2^53. */
+export function invokedNumber(operation: HistoryOperation): Big {
+  return parseBig(operation.invoke.value, operation.f, operation.begin + 1)
 }
 
-export function answeredNumber(operation: Operation): Big {
-  return bigOf(operation.completion?.value, operation.f, answerLine(operation))
+export function returnedNumber(operation: HistoryOperation): Big {
+  return parseBig(operation.completion?.value, operation.f, completionLine(operation))
 }
 
-export function bigOf(value: unknown, what: string, line: number): Big {
+export function parseBig(value: unknown, description: string, line: number): Big {
   const number = typeof value === 'number' ? new Big(value) : typeof value === 'string' ? parseDecimal(value) : null
-  if (number === null) throw new BadHistory(line, `a value of ${what} must be a number`)
+  if (number === null) throw new BadHistory(line, `a value of ${description} must be a number`)
   return number
 }
 
-/** Where the history says what was answered. */
-export function answerLine({ begin, end }: Operation): number {
+/** Returns the line number of the completion, or of the invocation if the outcome is unknown. */
+export function completionLine({ begin, end }: HistoryOperation): number {
   return (Number.isFinite(end) ? end : begin) + 1
 }
 
-/** A value as the store's text: numbers are written as their digits. Null for what is neither. */
-export function textOf(value: unknown): string | null {
+/** Returns a string or number as text, and null for any other value. */
+export function valueTextOf(value: unknown): string | null {
   return typeof value === 'string' ? value : typeof value === 'number' ? String(value) : null
 }
 
-/** `1, 2 and 7 more`. */
-export function someOf(elements: readonly string[]): string {
-  const shown = elements.slice(0, 5).map(showValue).join(', ')
+/** Formats up to five elements and counts the rest: `1, 2, 3, 4, 5 and 7 more`. */
+export function formatElementList(elements: readonly string[]): string {
+  const shown = elements.slice(0, 5).map(formatHistoryValue).join(', ')
   return elements.length > 5 ? `${shown} and ${elements.length - 5} more` : shown
 }
 
-export function linesOfOperations(operations: readonly (Operation | null | undefined)[]): HistoryEvent[] {
-  return linesInOrder(operations.filter((operation) => operation != null))
+export function witnessOf(operations: readonly (HistoryOperation | null | undefined)[]): HistoryEvent[] {
+  return eventsOfOperations(operations.filter((operation) => operation != null))
 }

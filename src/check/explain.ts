@@ -1,63 +1,62 @@
 import type { HistoryEvent } from '../history/types.ts'
-import { alignedLines } from '../machine/aligned.ts'
-import { askedStore } from './part.ts'
+import { alignColumns } from '../machine/aligned.ts'
+import { storeOfOperation } from './part.ts'
 import type { Verdict } from './types.ts'
-import { showAnswer, showValue, who } from './words.ts'
+import { clientNameOf, formatHistoryValue, formatReadResult } from './words.ts'
 
-/** A verdict for a terminal: the sentence, what was measured, then the operations that show it as a table, times in milliseconds. */
-export function explain(verdict: Verdict): string[] {
-  return [`${verdict.verdict}: ${verdict.why}`, ...measured(verdict), ...witnessTable(verdict.witness)]
+/** Formats a verdict for the terminal: its explanation, its measurements, and its witness as a table. */
+export function formatVerdict(verdict: Verdict): string[] {
+  return [`${verdict.verdict}: ${verdict.why}`, ...formatMeasurements(verdict), ...witnessTable(verdict.witness)]
 }
 
-/** The operations that show a violation; nothing where there are none. */
+/** Formats the operations of a witness as a table. Returns no lines for an empty witness. */
 export function witnessTable(witness: readonly HistoryEvent[]): string[] {
   if (witness.length === 0) return []
   const rows = [['who', 'asked', 'from ms', 'to ms', 'answer'], ...rowsOf(witness)]
-  return alignedLines(rows, (column) => column === 2 || column === 3).map((line) => `  ${line}`)
+  return alignColumns(rows, (column) => column === 2 || column === 3).map((line) => `  ${line}`)
 }
 
-/** What was measured: what it is to the left, numbers to the right. */
-export function measured({ rows = [] }: Verdict): string[] {
-  return alignedLines(rows, (column) => column > 0).map((line) => `  ${line}`)
+export function formatMeasurements({ rows = [] }: Verdict): string[] {
+  return alignColumns(rows, (column) => column > 0).map((line) => `  ${line}`)
 }
 
-/** Who asked what, from when to when, and the answer. */
+/** Returns one row per operation: client, request, start, end and result. */
 function rowsOf(witness: readonly HistoryEvent[]): readonly (readonly string[])[] {
   const rows: string[][] = []
-  const open = new Map<number, string[]>()
+  const pending = new Map<number, string[]>()
   for (const event of witness) {
     if (event.type === 'invoke') {
-      const row = [who(event), explainedQuestion(event), showMs(event.time), '…', 'no answer']
+      const row = [clientNameOf(event), formatInvocation(event), formatMs(event.time), '…', 'no answer']
       rows.push(row)
-      open.set(event.process, row)
+      pending.set(event.process, row)
       continue
     }
-    open.get(event.process)?.splice(3, 2, event.type === 'info' ? '…' : showMs(event.time), explainedAnswer(event))
-    open.delete(event.process)
+    pending.get(event.process)?.splice(3, 2, event.type === 'info' ? '…' : formatMs(event.time), formatCompletion(event))
+    pending.delete(event.process)
   }
   return rows
 }
 
-/** `put city Oslo`. */
-export function explainedQuestion({ f, key, value }: HistoryEvent): string {
-  const words = [f, ...(key === null ? [] : [showValue(key)])]
-  if (Array.isArray(value)) words.push(...value.map(showValue))
-  else if (value !== null && value !== undefined) words.push(showValue(value))
-  return words.join(' ')
+/** Formats an invocation as a command: `put city Oslo`. */
+export function formatInvocation({ f, key, value }: HistoryEvent): string {
+  const parts = [f, ...(key === null ? [] : [formatHistoryValue(key)])]
+  if (Array.isArray(value)) parts.push(...value.map(formatHistoryValue))
+  else if (value !== null && value !== undefined) parts.push(formatHistoryValue(value))
+  return parts.join(' ')
 }
 
-/** `ok`, a value, `unknown timeout`. */
-export function explainedAnswer({ type, f, value, error, was, facts, about }: HistoryEvent): string {
+/** Formats a completion: `ok`, a value, or `unknown timeout`. */
+export function formatCompletion({ type, f, value, error, was, facts, about }: HistoryEvent): string {
   switch (type) {
     case 'fail':
-      return was === undefined ? `fail ${error ?? ''}` : `fail ${error ?? 'differs'}: it was ${showValue(was)}`
+      return was === undefined ? `fail ${error ?? ''}` : `fail ${error ?? 'differs'}: it was ${formatHistoryValue(was)}`
     case 'info':
       return `unknown ${error ?? ''}`
     default:
       if (about === 'cluster' || ['put', 'del', 'cas', 'write'].includes(f)) return 'ok'
-      // A sentence, not a value: `token 1`. A look at a queue has many lines.
-      if (facts !== undefined && askedStore(f) !== 'keys') return typeof value === 'string' ? firstLine(value) : 'ok'
-      return f === 'get' ? showAnswer(value) : showValue(value)
+      // Outside the key-value store the result is a message such as `token 1`, which may have many lines.
+      if (facts !== undefined && storeOfOperation(f) !== 'keys') return typeof value === 'string' ? firstLine(value) : 'ok'
+      return f === 'get' ? formatReadResult(value) : formatHistoryValue(value)
   }
 }
 
@@ -66,6 +65,6 @@ function firstLine(text: string): string {
   return line.length > 40 ? `${line.slice(0, 39)}…` : line
 }
 
-function showMs(timeNs: number): string {
+function formatMs(timeNs: number): string {
   return (timeNs / 1e6).toFixed(1)
 }

@@ -1,51 +1,61 @@
-/** The moment from which on a history is wrong, whatever comes later. */
-import { isClosingRead } from '../history/closing-reads.ts'
-import type { Operation } from '../history/operations.ts'
+/** Finds the shortest prefix of a history that is already invalid. */
+import { isFinalRead } from '../history/closing-reads.ts'
+import type { HistoryOperation } from '../history/operations.ts'
 
-/** Null: within its limits nobody can say. */
-type Broken = (some: readonly Operation[]) => boolean | null
+/** Tests whether operations are invalid. Returns null if the search budget ran out. */
+type InvalidityTest = (operations: readonly HistoryOperation[]) => boolean | null
 
-export interface Beginning {
-  /** What had been asked until then; what had not been answered yet has no answer here. */
-  readonly operations: readonly Operation[]
-  /** The answer that ends it: without it all was still right. */
-  readonly last: Operation
+export interface InvalidPrefix {
+  /** The operations invoked within the prefix. Those still pending at its end are indeterminate. */
+  readonly operations: readonly HistoryOperation[]
+  /** The operation whose completion makes the prefix invalid. */
+  readonly last: HistoryOperation
 }
 
 /**
- * The shortest beginning of these operations that is `broken`, by bisection: what is wrong stays wrong whatever follows. The checker's own reads are
- * left out if the others show it without them: a person looks for what happened to people. `guess`: the position of an answer that may be the one; it is
- * tried first, and taken where nobody can say.
+ * Bisects on the prefix length, since every extension of an invalid prefix is invalid. The lab's final reads are dropped if the violation
+ * shows without them. `guess` is the position of a likely completion: it is tried first, and is the fallback if the test is inconclusive.
  */
-export function firstBreach(operations: readonly Operation[], broken: Broken, guess?: number): Beginning | null {
-  const asked = operations.filter(({ invoke }) => !isClosingRead(invoke))
-  const judged = asked.length < operations.length && broken(asked) === true ? asked : operations
-  const answers = judged.filter(({ end }) => Number.isFinite(end)).sort((a, b) => a.end - b.end)
-  const guessed = guess === undefined ? -1 : answers.findLastIndex(({ end }) => end <= guess)
-  const found = bisect(answers, guessed, (last) => broken(until(judged, last.end))) ?? guessed
-  const last = answers[found]
-  return last === undefined ? null : { operations: until(judged, last.end), last }
+export function shortestInvalidPrefix(
+  operations: readonly HistoryOperation[],
+  isInvalid: InvalidityTest,
+  guess?: number,
+): InvalidPrefix | null {
+  const withoutFinalReads = operations.filter(({ invoke }) => !isFinalRead(invoke))
+  const checked = withoutFinalReads.length < operations.length && isInvalid(withoutFinalReads) === true ? withoutFinalReads : operations
+  const completed = checked.filter(({ end }) => Number.isFinite(end)).sort((a, b) => a.end - b.end)
+  const guessed = guess === undefined ? -1 : completed.findLastIndex(({ end }) => end <= guess)
+  const found = bisect(completed, guessed, (last) => isInvalid(prefixUpTo(checked, last.end))) ?? guessed
+  const last = completed[found]
+  return last === undefined ? null : { operations: prefixUpTo(checked, last.end), last }
 }
 
-/** The index of the first answer with which it is broken; null where nobody can say. `guess` and the one before it are looked at first. */
-function bisect(answers: readonly Operation[], guess: number, broken: (last: Operation) => boolean | null): number | null {
-  let right = 0
-  let wrong = answers.length - 1
+/**
+ * Returns the index of the first completion that makes the prefix invalid, or null if inconclusive. Tries `guess` and its predecessor
+ * first.
+ */
+function bisect(
+  completed: readonly HistoryOperation[],
+  guess: number,
+  isInvalid: (last: HistoryOperation) => boolean | null,
+): number | null {
+  let low = 0
+  let high = completed.length - 1
   const next = [guess - 1, guess].filter((at) => at >= 0)
-  while (right < wrong) {
-    const middle = next.pop() ?? (right + wrong) >>> 1
-    const last = answers[middle]
-    if (last === undefined || middle < right || middle >= wrong) continue
-    const found = broken(last)
+  while (low < high) {
+    const middle = next.pop() ?? (low + high) >>> 1
+    const last = completed[middle]
+    if (last === undefined || middle < low || middle >= high) continue
+    const found = isInvalid(last)
     if (found === null) return null
-    if (found) wrong = middle
-    else right = middle + 1
+    if (found) high = middle
+    else low = middle + 1
   }
-  return wrong
+  return high
 }
 
-function until(operations: readonly Operation[], position: number): Operation[] {
-  return operations.flatMap((operation): Operation[] => {
+function prefixUpTo(operations: readonly HistoryOperation[], position: number): HistoryOperation[] {
+  return operations.flatMap((operation): HistoryOperation[] => {
     if (operation.begin > position) return []
     if (operation.end <= position) return [operation]
     return [{ ...operation, outcome: 'info', completion: null, end: Number.POSITIVE_INFINITY }]

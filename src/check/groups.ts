@@ -1,10 +1,10 @@
-/** Those that have the same name, in the order in which each name comes first. */
-export function groups<T, Name>(all: readonly T[], nameOf: (one: T) => Name): Map<Name, T[]> {
-  const found = new Map<Name, T[]>()
-  for (const one of all) {
-    const group = found.get(nameOf(one))
-    if (group === undefined) found.set(nameOf(one), [one])
-    else group.push(one)
+/** Groups items by key, in the order of each key's first occurrence. */
+export function groupBy<T, Key>(items: readonly T[], keyOf: (item: T) => Key): Map<Key, T[]> {
+  const groups = new Map<Key, T[]>()
+  for (const item of items) {
+    const group = groups.get(keyOf(item))
+    if (group === undefined) groups.set(keyOf(item), [item])
+    else group.push(item)
   }
-  return found
+  return groups
 }

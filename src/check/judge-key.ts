@@ -1,29 +1,32 @@
-/** Do the operations of one key fit one order? The quick test where it can say, the search where it cannot. */
-import type { Deadline } from './deadline.ts'
-import type { KvOperation, Value } from './kv-steps.ts'
-import { dropUnnoticed } from './prune.ts'
-import { type SearchResult, search } from './search.ts'
-import { zones } from './zones.ts'
+/** Checks the linearizability of one key: by the zone test where it applies, and by search otherwise. */
+import type { SearchBudget } from './deadline.ts'
+import type { KvOperation, RegisterValue } from './kv-steps.ts'
+import { dropUnobservedWrites } from './prune.ts'
+import { type SearchResult, searchLinearization } from './search.ts'
+import { checkZones } from './zones.ts'
 
 export type KeyVerdict =
   | { readonly verdict: 'valid' }
-  /** `witness`: operations that are a violation alone. `stuckAt`: the position of the answer that a search could not get past. */
+  /**
+   * `witness` holds the operations that show the violation. `stuckAt` is the position of the completion that the search could not
+   * linearize.
+   */
   | { readonly verdict: 'invalid'; readonly witness: readonly KvOperation[]; readonly stuckAt?: number }
   | (SearchResult & { readonly verdict: 'unknown' })
 
-/** Undefined: only a search can tell. */
-export function judgeQuickly(all: readonly KvOperation[], initial: Value): KeyVerdict | undefined {
-  const steps = dropUnnoticed(all)
-  // A single copy holds one value: an answer with several needs nothing else to show that there were several copies.
-  const several = steps.find(({ step }) => step.kind === 'see-many')
-  const witness = several === undefined ? zones(steps, initial) : [several]
+/** Returns undefined if only a search can decide. */
+export function checkKeyWithoutSearch(all: readonly KvOperation[], initial: RegisterValue): KeyVerdict | undefined {
+  const steps = dropUnobservedWrites(all)
+  // A register holds one value, so a read that returns siblings is a violation by itself.
+  const siblingRead = steps.find(({ step }) => step.kind === 'see-many')
+  const witness = siblingRead === undefined ? checkZones(steps, initial) : [siblingRead]
   return witness === undefined ? undefined : witness === null ? { verdict: 'valid' } : { verdict: 'invalid', witness }
 }
 
-export function judgeKey(all: readonly KvOperation[], initial: Value, deadline: Deadline): KeyVerdict {
-  const quick = judgeQuickly(all, initial)
+export function checkKey(all: readonly KvOperation[], initial: RegisterValue, budget: SearchBudget): KeyVerdict {
+  const quick = checkKeyWithoutSearch(all, initial)
   if (quick !== undefined) return quick
-  const result = search(dropUnnoticed(all), initial, deadline)
+  const result = searchLinearization(dropUnobservedWrites(all), initial, budget)
   if (result.verdict !== 'invalid') return result
   const { operation, possible } = result.stuck
   return { verdict: 'invalid', witness: [...possible.flatMap(({ writer }) => writer ?? []), operation], stuckAt: operation.end }

@@ -1,38 +1,37 @@
 /**
- * The oracle graph: which write replaced which, as the clients tell it (`lineage`). Nothing here comes from a node's clock, so
- * that clocks can be judged by it.
+ * The graph of which write superseded which, built from the `lineage` that clients record. It is independent of the nodes' vector clocks,
+ * so it can serve as an oracle for them.
  */
 import { BadHistory } from '../history/bad-history.ts'
-import type { Operation } from '../history/operations.ts'
+import type { HistoryOperation } from '../history/operations.ts'
 import type { HistoryEvent } from '../history/types.ts'
 
-/** One write, by the name its client gave it. However often it was stored, it is one version. */
-export interface Version {
+/** A write, identified by its client-assigned name. Retries and replicas of it are the same version. */
+export interface WrittenVersion {
   readonly name: string
-  readonly write: Operation
+  readonly write: HistoryOperation
   readonly acknowledged: boolean
   readonly deletes: boolean
-  /** The versions it replaced. */
+  /** The versions that this one directly supersedes. */
   readonly over: readonly string[]
 }
 
 export interface VersionRead {
-  readonly operation: Operation
-  /** Each once. Deletes included. */
+  readonly operation: HistoryOperation
+  /** The distinct versions returned, including tombstones. */
   readonly seen: readonly string[]
 }
 
-/** Everything that was asked about one key. */
 export interface VersionGraph {
   readonly key: string
-  /** Writes that took effect, or may have. */
-  readonly versions: ReadonlyMap<string, Version>
-  /** Answered reads, in the order they were asked. */
+  /** Acknowledged and indeterminate writes, by name. */
+  readonly versions: ReadonlyMap<string, WrittenVersion>
+  /** Successful reads, in invocation order. */
   readonly reads: readonly VersionRead[]
-  /** What an answered append or resolve had read before it wrote. */
+  /** The read halves of successful appends and resolves. */
   readonly readToWrite: readonly VersionRead[]
-  /** Writes that nobody lived to name: pending at the end, or answered by nobody who knew. */
-  readonly nameless: readonly Operation[]
+  /** Writes without recorded lineage, such as those still pending when the history ends. */
+  readonly nameless: readonly HistoryOperation[]
 }
 
 export function hasLineage(history: readonly HistoryEvent[]): boolean {
@@ -40,15 +39,15 @@ export function hasLineage(history: readonly HistoryEvent[]): boolean {
 }
 
 const READS: ReadonlySet<string> = new Set(['get', 'read'])
-/** Their client reads, makes a value of what it found, and writes that over what it found. */
+/** Operations that a client implements as a read followed by a write over the versions read. */
 const READ_FIRST: ReadonlySet<string> = new Set(['append', 'resolve'])
-const NO_WRITES: ReadonlySet<string> = new Set([...READS, 'join', 'leave', 'remove'])
+const NON_WRITES: ReadonlySet<string> = new Set([...READS, 'join', 'leave', 'remove'])
 
-/** One graph a key, in order of first mention. Throws BadHistory where two writes share a name. */
-export function versionGraphs(operations: readonly Operation[]): Map<string, VersionGraph> {
+/** Builds one graph per key. Throws BadHistory if two writes have the same name. */
+export function versionGraphs(operations: readonly HistoryOperation[]): Map<string, VersionGraph> {
   const graphs = new Map<
     string,
-    { key: string; versions: Map<string, Version>; reads: VersionRead[]; readToWrite: VersionRead[]; nameless: Operation[] }
+    { key: string; versions: Map<string, WrittenVersion>; reads: VersionRead[]; readToWrite: VersionRead[]; nameless: HistoryOperation[] }
   >()
   for (const operation of operations) {
     const key = operation.key ?? ''
@@ -61,10 +60,10 @@ export function versionGraphs(operations: readonly Operation[]): Map<string, Ver
     const lineage = completion?.lineage
     if (READS.has(f)) {
       if (outcome === 'ok' && lineage?.seen !== undefined) graph.reads.push({ operation, seen: [...new Set(lineage.seen)] })
-    } else if (!NO_WRITES.has(f) && outcome !== 'fail') {
+    } else if (!NON_WRITES.has(f) && outcome !== 'fail') {
       if (lineage === undefined) graph.nameless.push(operation)
       else if (lineage.made !== undefined) {
-        add(graph.versions, lineage.made, operation, lineage.over ?? [])
+        addVersion(graph.versions, lineage.made, operation, lineage.over ?? [])
         if (READ_FIRST.has(f) && outcome === 'ok') graph.readToWrite.push({ operation, seen: [...new Set(lineage.over)] })
       }
     }
@@ -72,65 +71,68 @@ export function versionGraphs(operations: readonly Operation[]): Map<string, Ver
   return graphs
 }
 
-function add(versions: Map<string, Version>, name: string, write: Operation, over: readonly string[]): void {
+function addVersion(versions: Map<string, WrittenVersion>, name: string, write: HistoryOperation, over: readonly string[]): void {
   const other = versions.get(name)
   if (other !== undefined) throw new BadHistory(write.begin + 1, `a write is named ${name}, as is that of line ${other.write.begin + 1}`)
   const deletes =
     write.f === 'del' || (write.invoke.value === null && (write.f === 'put' || (write.f === 'resolve' && foundNothing(write))))
-  versions.set(name, { name, write, acknowledged: write.outcome === 'ok', deletes, over: over.filter((one) => one !== name) })
+  versions.set(name, { name, write, acknowledged: write.outcome === 'ok', deletes, over: over.filter((older) => older !== name) })
 }
 
-/** A resolve that makes one value of what it found: among deletes that is none. */
-function foundNothing({ outcome, completion }: Operation): boolean {
+/** Whether a resolve returned no value, because all the siblings were tombstones. */
+function foundNothing({ outcome, completion }: HistoryOperation): boolean {
   return outcome === 'ok' && completion?.value === null
 }
 
-/** Who may have made a version that no answer names: a nameless write of the same client, in whichever of its lives, `l7.3` or `l7.2.3`. */
+/** Whether an unknown version may come from a write without lineage by the same client, in any incarnation (`l7.3` or `l7.2.3`). */
 export function mayHaveMade({ nameless }: VersionGraph, name: string): boolean {
   const client = name.slice(0, Math.max(0, name.indexOf('.')))
   return nameless.some(({ invoke }) => invoke.client === undefined || invoke.client === client)
 }
 
-/** These and everything that they replaced, through any number of steps. */
-export function closure(graph: VersionGraph, from: Iterable<string>): Set<string> {
+/** Returns the given versions and all that they transitively supersede. */
+export function withAncestors(graph: VersionGraph, from: Iterable<string>): Set<string> {
   const reached = new Set(from)
   for (const name of reached) for (const older of graph.versions.get(name)?.over ?? []) reached.add(older)
   return reached
 }
 
-/** Which of these were replaced by what is in `from`, or by what that replaced: strictly, so that siblings of one chain are among them. */
-export function replaced(graph: VersionGraph, from: Iterable<string>, wanted: readonly string[]): Set<string> {
-  return walkBack(graph, from, wanted).found
+/** Returns the versions in `wanted` that are strict ancestors of a version in `from`. */
+export function findAncestors(graph: VersionGraph, from: Iterable<string>, wanted: readonly string[]): Set<string> {
+  return searchAncestors(graph, from, wanted).found
 }
 
-/** The same, and whether it met a version that nobody can place, which may have replaced anything. Goes no further back than the oldest wanted. */
-export function walkBack(
+/**
+ * Like `findAncestors`. `vague` is true if the search met a version of unknown lineage, which may supersede anything. The search stops at
+ * the oldest wanted version.
+ */
+export function searchAncestors(
   graph: VersionGraph,
   from: Iterable<string>,
   wanted: readonly string[],
 ): { readonly found: Set<string>; readonly vague: boolean } {
-  const left = new Set(wanted)
+  const remaining = new Set(wanted)
   const found = new Set<string>()
   let oldest = Number.POSITIVE_INFINITY
-  for (const name of left) oldest = Math.min(oldest, graph.versions.get(name)?.write.begin ?? -1)
+  for (const name of remaining) oldest = Math.min(oldest, graph.versions.get(name)?.write.begin ?? -1)
   let vague = false
-  const walked = new Set(from)
-  for (const name of walked) {
+  const visited = new Set(from)
+  for (const name of visited) {
     const version = graph.versions.get(name)
     if (version === undefined) vague ||= mayHaveMade(graph, name)
-    // What replaced a wanted one was still under way after that one had been asked.
+    // A write that completed before the oldest wanted version was invoked cannot supersede it.
     if (version === undefined || version.write.end < oldest) continue
     for (const older of version.over) {
-      if (left.delete(older)) found.add(older)
-      walked.add(older)
+      if (remaining.delete(older)) found.add(older)
+      visited.add(older)
     }
-    if (left.size === 0) break
+    if (remaining.size === 0) break
   }
   return { found, vague }
 }
 
-/** From a version back to one that it replaced, both included; empty if it did not. */
-export function pathBetween(graph: VersionGraph, from: Iterable<string>, to: string): Version[] {
+/** Returns a path from a version in `from` to its ancestor `to`, including both ends. Empty if there is none. */
+export function pathBetween(graph: VersionGraph, from: Iterable<string>, to: string): WrittenVersion[] {
   const cameFrom = new Map<string, string | null>()
   for (const name of from) if (name !== to) cameFrom.set(name, null)
   for (const name of cameFrom.keys()) {
@@ -141,19 +143,19 @@ export function pathBetween(graph: VersionGraph, from: Iterable<string>, to: str
   return []
 }
 
-function pathTo(graph: VersionGraph, cameFrom: ReadonlyMap<string, string | null>, last: string, to: string): Version[] {
+function pathTo(graph: VersionGraph, cameFrom: ReadonlyMap<string, string | null>, last: string, to: string): WrittenVersion[] {
   const names = [to]
   for (let at: string | null | undefined = last; at != null; at = cameFrom.get(at)) names.push(at)
   return names.reverse().flatMap((name) => graph.versions.get(name) ?? [])
 }
 
-/** The value a version holds, null for a delete; undefined where nobody told. */
-export function writtenBy({ write, deletes }: Version): string | null | undefined {
+/** Returns a version's value: null for a delete, undefined if it was not recorded. */
+export function valueOfVersion({ write, deletes }: WrittenVersion): string | null | undefined {
   if (deletes) return null
-  const value = write.f === 'put' || (write.f === 'resolve' && write.invoke.value !== null) ? write.invoke.value : answered(write)
+  const value = write.f === 'put' || (write.f === 'resolve' && write.invoke.value !== null) ? write.invoke.value : returnedValue(write)
   return typeof value === 'string' ? value : undefined
 }
 
-function answered({ outcome, completion }: Operation): unknown {
+function returnedValue({ outcome, completion }: HistoryOperation): unknown {
   return outcome === 'ok' ? completion?.value : undefined
 }

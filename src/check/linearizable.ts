@@ -1,56 +1,64 @@
-import type { Operation } from '../history/operations.ts'
+import type { HistoryOperation } from '../history/operations.ts'
 import type { HistoryEvent } from '../history/types.ts'
-import { whyRepeated } from './copies.ts'
-import { Deadline } from './deadline.ts'
-import { countedOperations } from './elements.ts'
-import { judgeKey, judgeQuickly, type KeyVerdict } from './judge-key.ts'
-import { type KvOperation, type KvSemantics, LAB_KV, stepsByKey } from './kv-steps.ts'
-import { storyOf } from './story.ts'
+import { explainDuplicateWrite } from './copies.ts'
+import { SearchBudget } from './deadline.ts'
+import { dataOperations } from './elements.ts'
+import { checkKey, checkKeyWithoutSearch, type KeyVerdict } from './judge-key.ts'
+import { BUILT_IN_KV, type KvOperation, type KvSemantics, stepsByKey } from './kv-steps.ts'
+import { explainNonLinearizable } from './story.ts'
 import type { Checker, CheckLimits, Verdict } from './types.ts'
-import { linesOf, plural } from './words.ts'
+import { eventsOfSteps, plural } from './words.ts'
 
-/** The store behaves as one copy of each key on which every operation takes effect at once, between question and answer. */
-export const linearizable: Checker = {
+/** Checks linearizability: every operation must appear to take effect atomically between its invocation and its completion. */
+export const linearizabilityChecker: Checker = {
   name: 'linearizable',
   wantsReads: 'unread-keys',
   help: 'the store looks like one copy: once a write is confirmed, every later read sees it, or something newer',
-  check: (history, limits) => checkLinearizable(history, limits, LAB_KV),
+  check: (history, limits) => checkLinearizable(history, limits, BUILT_IN_KV),
 }
 
-/** Linearizability is local: each key is judged alone, the quick ones first. Throws BadHistory. */
+/** Linearizability is a local property, so each key is checked separately, the cheap ones first. Throws BadHistory. */
 export function checkLinearizable(history: readonly HistoryEvent[], limits: CheckLimits, semantics: KvSemantics): Verdict {
-  const { operations, counts } = countedOperations(history)
+  const { operations, counts } = dataOperations(history)
   if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked, so nothing can be judged', witness: [], ...counts }
   const keys = stepsByKey(operations, semantics)
-  const deadline = new Deadline(limits)
-  const hard: { readonly key: string; readonly steps: readonly KvOperation[] }[] = []
+  const budget = new SearchBudget(limits)
+  const needSearch: { readonly key: string; readonly steps: readonly KvOperation[] }[] = []
   for (const [key, steps] of keys) {
-    const quick = judgeQuickly(steps, semantics.initial)
-    if (quick === undefined) hard.push({ key, steps })
-    else if (quick.verdict === 'invalid') return { ...counts, ...invalid(key, operations, semantics, quick) }
+    const quick = checkKeyWithoutSearch(steps, semantics.initial)
+    if (quick === undefined) needSearch.push({ key, steps })
+    else if (quick.verdict === 'invalid') return { ...counts, ...invalidVerdict(key, operations, semantics, quick) }
   }
-  hard.sort((a, b) => a.steps.length - b.steps.length)
+  needSearch.sort((a, b) => a.steps.length - b.steps.length)
   let unknown: Verdict | null = null
-  for (const { key, steps } of hard) {
-    const result = judgeKey(steps, semantics.initial, deadline)
-    if (result.verdict === 'invalid') return { ...counts, ...invalid(key, operations, semantics, result) }
-    if (result.verdict === 'unknown') unknown ??= { ...counts, ...undecided(key, result) }
+  for (const { key, steps } of needSearch) {
+    const result = checkKey(steps, semantics.initial, budget)
+    if (result.verdict === 'invalid') return { ...counts, ...invalidVerdict(key, operations, semantics, result) }
+    if (result.verdict === 'unknown') unknown ??= { ...counts, ...unknownVerdict(key, result) }
   }
   return unknown ?? { verdict: 'valid', why: summary(counts, keys.size), witness: [], ...counts }
 }
 
-function invalid(
+function invalidVerdict(
   key: string,
-  operations: readonly Operation[],
+  operations: readonly HistoryOperation[],
   semantics: KvSemantics,
   { witness, stuckAt }: KeyVerdict & { readonly verdict: 'invalid' },
 ): Pick<Verdict, 'verdict' | 'why' | 'witness' | 'key'> {
-  const own = operations.filter((operation) => (operation.key ?? '') === key)
-  const told = storyOf(key, own, semantics, stuckAt) ?? { why: `${key === '' ? '' : `${key}: `}these operations fit no order`, witness }
-  return { verdict: 'invalid', why: `${told.why}${whyRepeated(told.witness, own)}`, witness: linesOf(told.witness), key }
+  const keyOperations = operations.filter((operation) => (operation.key ?? '') === key)
+  const explanation = explainNonLinearizable(key, keyOperations, semantics, stuckAt) ?? {
+    why: `${key === '' ? '' : `${key}: `}these operations fit no order`,
+    witness,
+  }
+  return {
+    verdict: 'invalid',
+    why: `${explanation.why}${explainDuplicateWrite(explanation.witness, keyOperations)}`,
+    witness: eventsOfSteps(explanation.witness),
+    key,
+  }
 }
 
-function undecided(
+function unknownVerdict(
   key: string,
   result: KeyVerdict & { readonly verdict: 'unknown' },
 ): Pick<Verdict, 'verdict' | 'why' | 'witness' | 'key'> {

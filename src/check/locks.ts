@@ -1,123 +1,128 @@
-import type { Operation } from '../history/operations.ts'
-import { countedOperations, linesOfOperations } from './elements.ts'
-import { groups } from './groups.ts'
-import { actor } from './phrases.ts'
+import type { HistoryOperation } from '../history/operations.ts'
+import { dataOperations, witnessOf } from './elements.ts'
+import { groupBy } from './groups.ts'
+import { describeClient } from './phrases.ts'
 import type { Checker, Verdict } from './types.ts'
 import { plural } from './words.ts'
 
 /**
- * What a lock service promises, by the answers it gave. Tokens only grow. Two clients never have one lock at the same time; what counts is the
- * time that the service itself told, since a client's clock knows nothing of a lease. And a write that names a token does not happen once a newer
- * one was given out.
+ * Checks a lock service: fencing tokens increase, leases of different clients do not overlap, and no write succeeds with a superseded
+ * token. Lease times are those that the service reported, not the clients' clocks.
  */
-export const locks: Checker = {
+export const locksChecker: Checker = {
   name: 'locks',
   of: 'locks',
   help: 'a lock has one holder at a time, its tokens grow, and no write under an old token happens',
   check(history) {
-    const { operations, counts } = countedOperations(history)
-    return { ...judge(toldOf(operations), operations), ...counts }
+    const { operations, counts } = dataOperations(history)
+    return { ...checkLocks(tokenObservationsOf(operations), operations), ...counts }
   },
 }
 
-/** An answer that named a token of a lock. */
-interface Told {
+/** A response that carried a fencing token. */
+interface TokenObservation {
   readonly lock: string
   readonly token: number
-  /** `given`: it is a new one. `seen`: it is the newest there was. `used`: a write under it happened. */
+  /** `given`: the token was newly granted. `seen`: it was reported as the latest. `used`: a write with it succeeded. */
   readonly kind: 'given' | 'seen' | 'used'
-  readonly operation: Operation
+  readonly operation: HistoryOperation
 }
 
-type Judged = Pick<Verdict, 'verdict' | 'why' | 'witness'>
+type LockVerdict = Pick<Verdict, 'verdict' | 'why' | 'witness'>
 
-function judge(told: readonly Told[], operations: readonly Operation[]): Judged {
-  const locked = groups(told, ({ lock }) => lock)
-  const open = operations.filter(({ f, outcome }) => outcome === 'info' && MAKES_LEASE.includes(f))
-  const openOf = groups(open, ({ key }) => key)
-  for (const [name, own] of locked) {
-    const broken = oldToken(name, own) ?? twoHolders(name, leasesOf(own, openOf.get(name) ?? []))
-    if (broken !== null) return broken
+function checkLocks(observations: readonly TokenObservation[], operations: readonly HistoryOperation[]): LockVerdict {
+  const byLock = groupBy(observations, ({ lock }) => lock)
+  const indeterminate = operations.filter(({ f, outcome }) => outcome === 'info' && LEASE_OPERATIONS.includes(f))
+  const indeterminateByLock = groupBy(indeterminate, ({ key }) => key)
+  for (const [name, related] of byLock) {
+    const violation = findStaleToken(name, related) ?? findOverlappingLeases(name, leasesOf(related, indeterminateByLock.get(name) ?? []))
+    if (violation !== null) return violation
   }
-  const given = told.filter(({ kind }) => kind === 'given').length
+  const given = observations.filter(({ kind }) => kind === 'given').length
   if (given === 0) return { verdict: 'unknown', why: 'no lock was given out, so nothing can be judged', witness: [] }
-  const used = told.filter(({ kind }) => kind === 'used').length
+  const used = observations.filter(({ kind }) => kind === 'used').length
   const fenced = used === 0 ? '' : `; ${plural(used, 'write')} under the newest token`
   const times = `given out ${given === 1 ? 'once' : `${given} times`}`
-  return { verdict: 'valid', why: `${[...locked.keys()].join(', ')}: ${times}, to one client at a time${fenced}`, witness: [] }
+  return { verdict: 'valid', why: `${[...byLock.keys()].join(', ')}: ${times}, to one client at a time${fenced}`, witness: [] }
 }
 
-function toldOf(operations: readonly Operation[]): Told[] {
-  return operations.flatMap((operation): Told[] => {
+function tokenObservationsOf(operations: readonly HistoryOperation[]): TokenObservation[] {
+  return operations.flatMap((operation): TokenObservation[] => {
     const { f, key, outcome, completion } = operation
     const { lock = key, token } = completion?.facts ?? {}
     if (typeof lock !== 'string' || typeof token !== 'number') return []
     if (['lock', 'renew', 'unlock', 'holder'].includes(f)) {
       return [{ lock, token, kind: f === 'lock' && outcome === 'ok' ? 'given' : 'seen', operation }]
     }
-    // A write that was refused tells the token that it named, not the newest.
+    // Ignore a rejected write: it reports its own token, not the latest.
     return outcome === 'ok' && completion?.facts?.lock !== undefined ? [{ lock, token, kind: 'used', operation }] : []
   })
 }
 
-/** Whoever asks after an answer was there meets its token, or a newer one. */
-function oldToken(lock: string, told: readonly Told[]): Judged | null {
-  const byEnd = told.toSorted((a, b) => a.operation.end - b.operation.end)
+/** An operation must see a token at least as new as any returned before its invocation, and no token may be granted twice. */
+function findStaleToken(lock: string, observations: readonly TokenObservation[]): LockVerdict | null {
+  const byEnd = observations.toSorted((a, b) => a.operation.end - b.operation.end)
   let ended = 0
-  let newest: Told | null = null
-  for (const one of told.toSorted((a, b) => a.operation.begin - b.operation.begin)) {
-    for (let next = byEnd[ended]; next !== undefined && next.operation.end < one.operation.begin; next = byEnd[ended]) {
+  let newest: TokenObservation | null = null
+  for (const observation of observations.toSorted((a, b) => a.operation.begin - b.operation.begin)) {
+    for (let next = byEnd[ended]; next !== undefined && next.operation.end < observation.operation.begin; next = byEnd[ended]) {
       if (next.token > (newest?.token ?? -1)) newest = next
       ended++
     }
-    if (newest === null || one.token > newest.token || (one.token === newest.token && one.kind !== 'given')) continue
-    return invalid(`${sentence(lock, one)}, after ${sentence(lock, newest)}`, [newest.operation, one.operation])
+    if (newest === null || observation.token > newest.token || (observation.token === newest.token && observation.kind !== 'given'))
+      continue
+    return invalid(`${describeObservation(lock, observation)}, after ${describeObservation(lock, newest)}`, [
+      newest.operation,
+      observation.operation,
+    ])
   }
-  const given = new Map<number, Told>()
-  for (const one of told) {
-    if (one.kind !== 'given') continue
-    const other = given.get(one.token)
+  const given = new Map<number, TokenObservation>()
+  for (const observation of observations) {
+    if (observation.kind !== 'given') continue
+    const other = given.get(observation.token)
     if (other !== undefined) {
-      const why = `${lock} gave token ${one.token} to ${actor(other.operation.invoke)} and to ${actor(one.operation.invoke)}`
-      return invalid(why, [other.operation, one.operation])
+      const why = `${lock} gave token ${observation.token} to ${describeClient(other.operation.invoke)} and to ${describeClient(observation.operation.invoke)}`
+      return invalid(why, [other.operation, observation.operation])
     }
-    given.set(one.token, one)
+    given.set(observation.token, observation)
   }
   return null
 }
 
-function sentence(lock: string, { token, kind, operation }: Told): string {
-  const name = actor(operation.invoke)
+function describeObservation(lock: string, { token, kind, operation }: TokenObservation): string {
+  const name = describeClient(operation.invoke)
   if (kind === 'used') return `${name}'s ${operation.f} of ${operation.key} happened under token ${token} of ${lock}`
   if (token === 0) return `${lock} told ${name} that it had never given out a token`
   return kind === 'given' ? `${lock} gave token ${token} to ${name}` : `${lock} told ${name} of token ${token}`
 }
 
-const MAKES_LEASE: readonly string[] = ['lock', 'renew', 'unlock']
+const LEASE_OPERATIONS: readonly string[] = ['lock', 'renew', 'unlock']
 
-/** One token's time with its holder, in the service's own time. */
+/** The interval for which a token was held, on the service's clock. */
 interface Lease {
   readonly token: number
   readonly holder: string
   readonly fromMs: number
-  /** When it was over at the latest; null where an operation of unknown outcome may have ended it. */
+  /** When the lease ended; null if an indeterminate operation may have ended it earlier. */
   readonly untilMs: number | null
-  readonly operations: readonly Operation[]
+  readonly operations: readonly HistoryOperation[]
 }
 
-/** `open`: what was asked of this lock, in order, and never answered. */
-function leasesOf(told: readonly Told[], open: readonly Operation[]): Lease[] {
-  const lastOpen = new Map(open.map(({ invoke, begin }) => [invoke.client, begin]))
-  const tokens = groups(
-    told.filter(({ operation }) => operation.outcome === 'ok' && MAKES_LEASE.includes(operation.f)),
+/** `indeterminate` holds this lock's operations with unknown outcome, in invocation order. */
+function leasesOf(observations: readonly TokenObservation[], indeterminate: readonly HistoryOperation[]): Lease[] {
+  const lastIndeterminate = new Map(indeterminate.map(({ invoke, begin }) => [invoke.client, begin]))
+  const tokens = groupBy(
+    observations.filter(({ operation }) => operation.outcome === 'ok' && LEASE_OPERATIONS.includes(operation.f)),
     ({ token }) => token,
   )
-  const given = told.filter(({ kind }) => kind === 'given').toSorted((a, b) => a.token - b.token)
+  const given = observations.filter(({ kind }) => kind === 'given').toSorted((a, b) => a.token - b.token)
   return given.map(({ token, operation }) => {
     const holder = operation.invoke.client ?? ''
-    const own = tokens.get(token) ?? []
-    const answers = own.map((one) => ({ ...timesOf(one.operation), operation: one.operation })).toSorted((a, b) => a.atMs - b.atMs)
-    const maybeOver = (lastOpen.get(holder) ?? -1) > operation.begin
+    const related = tokens.get(token) ?? []
+    const answers = related
+      .map((observation) => ({ ...timesOf(observation.operation), operation: observation.operation }))
+      .toSorted((a, b) => a.atMs - b.atMs)
+    const maybeOver = (lastIndeterminate.get(holder) ?? -1) > operation.begin
     return {
       token,
       holder,
@@ -128,13 +133,13 @@ function leasesOf(told: readonly Told[], open: readonly Operation[]): Lease[] {
   })
 }
 
-/** The last word counts: a renewal may make a lease shorter, and what was given back is over. */
-function timesOf({ f, completion }: Operation): { readonly atMs: number; readonly untilMs: number } {
+/** Returns when an operation ran and the lease expiry that it set. An unlock ends the lease at once, and a renewal may shorten it. */
+function timesOf({ f, completion }: HistoryOperation): { readonly atMs: number; readonly untilMs: number } {
   const { atMs, untilMs } = completion?.facts ?? {}
   return { atMs: Number(atMs), untilMs: Number(f === 'unlock' ? atMs : untilMs) }
 }
 
-function twoHolders(lock: string, leases: readonly Lease[]): Judged | null {
+function findOverlappingLeases(lock: string, leases: readonly Lease[]): LockVerdict | null {
   for (const [at, next] of leases.entries()) {
     const before = leases[at - 1]
     if (before === undefined || before.untilMs === null || before.holder === next.holder || next.fromMs >= before.untilMs) continue
@@ -145,6 +150,6 @@ function twoHolders(lock: string, leases: readonly Lease[]): Judged | null {
   return null
 }
 
-function invalid(why: string, operations: readonly Operation[]): Judged {
-  return { verdict: 'invalid', why, witness: linesOfOperations(operations) }
+function invalid(why: string, operations: readonly HistoryOperation[]): LockVerdict {
+  return { verdict: 'invalid', why, witness: witnessOf(operations) }
 }

@@ -1,79 +1,87 @@
-/** What became of each write of a key, by its oracle graph and its last read. */
+/** Classifies the writes of a key as kept, lost or resurrected, from its version graph and its final read. */
 import { isEarlierWrite } from '../history/earlier-writes.ts'
-import type { Operation } from '../history/operations.ts'
-import { closure, mayHaveMade, replaced, type Version, type VersionGraph, type VersionRead, writtenBy } from './lineage.ts'
+import type { HistoryOperation } from '../history/operations.ts'
+import {
+  findAncestors,
+  mayHaveMade,
+  type VersionGraph,
+  type VersionRead,
+  valueOfVersion,
+  type WrittenVersion,
+  withAncestors,
+} from './lineage.ts'
 
-/** A version that the last read shows although a client had replaced it. */
-export interface Leftover {
-  readonly version: Version
-  /** It was deleted, and is back. */
+/** A version that the final read returns although another returned version supersedes it. */
+export interface SupersededSibling {
+  readonly version: WrittenVersion
+  /** Whether the superseding write was a delete. */
   readonly deleted: boolean
 }
 
-/** A read that shows what no client ever wrote. */
-export interface Phantom {
+/** A version in a read that no write can account for. */
+export interface PhantomVersion {
   readonly read: VersionRead
   readonly why: 'nobody' | 'refused' | 'later' | 'other-value'
   readonly name: string
 }
 
-export interface Losses {
+export interface WriteOutcomes {
   readonly graph: VersionGraph
-  /** The read asked last; null if there was none. */
+  /** The last-invoked read; null if there was none. */
   readonly last: VersionRead | null
-  /** Acknowledged writes, deletes among them. */
-  readonly acknowledged: readonly Version[]
-  /** Acknowledged before the last read was asked, but neither in it nor replaced by anything. */
-  readonly lost: readonly Version[]
-  /** Acknowledged deletes of which nothing is left, while what they deleted is back. */
-  readonly undone: readonly Version[]
-  readonly leftovers: readonly Leftover[]
-  readonly phantoms: readonly Phantom[]
-  /** Some acknowledged write was not looked for after it. */
+  /** Acknowledged writes, including deletes. */
+  readonly acknowledged: readonly WrittenVersion[]
+  /** Writes acknowledged before the final read that it neither returns nor supersedes. */
+  readonly lost: readonly WrittenVersion[]
+  /** Acknowledged deletes whose tombstone is missing while the deleted value has reappeared. */
+  readonly undone: readonly WrittenVersion[]
+  readonly leftovers: readonly SupersededSibling[]
+  readonly phantoms: readonly PhantomVersion[]
+  /** Whether some acknowledged write was not followed by a read. */
   readonly unread: boolean
-  /** A write whose context nobody knows may have replaced what is missing. */
-  readonly vague: Operation | null
+  /** A write with unknown context that may have superseded the missing versions. */
+  readonly vague: HistoryOperation | null
 }
 
 /**
- * A put is lost unless the last read shows it, or what it shows came after it, or a delete that may have been reaped since did. A
- * delete leaves nothing to see once it was reaped, so it is lost only when what it deleted is there.
+ * A put is lost unless the final read returns it or a descendant, or a delete superseded it. Tombstones are garbage-collected, so a delete
+ * counts as lost only if the deleted value reappears.
  */
-export function lossesOf(graph: VersionGraph, refused: ReadonlyMap<string, Operation>): Losses {
+export function classifyWrites(graph: VersionGraph, failedWrites: ReadonlyMap<string, HistoryOperation>): WriteOutcomes {
   const last = graph.reads.at(-1) ?? null
   const acknowledged = [...graph.versions.values()].filter((version) => version.acknowledged)
   const older = hadEarlierRun(graph)
-  const phantoms = graph.reads.flatMap((read) => phantomsOf(graph, read, refused, older))
+  const phantoms = graph.reads.flatMap((read) => phantomsOf(graph, read, failedWrites, older))
   const base = { graph, last, acknowledged, phantoms }
   if (last === null) return { ...base, lost: [], undone: [], leftovers: [], unread: acknowledged.length > 0, vague: null }
   const { begin, end } = last.operation
-  const judged = acknowledged.filter(({ write }) => write.end < begin)
-  const kept = closure(graph, last.seen)
+  const ackedBeforeRead = acknowledged.filter(({ write }) => write.end < begin)
+  const covered = withAncestors(graph, last.seen)
   const deletes = [...graph.versions.values()].filter((version) => version.deletes && version.write.begin < end)
-  const gone = closure(graph, [...last.seen, ...deletes.map(({ name }) => name)])
-  const missing = judged.filter((version) => !version.deletes && !gone.has(version.name))
-  const replacers = replacersOf(graph, last.seen)
-  const undone = judged.filter((version) => version.deletes && !kept.has(version.name) && replacers.has(version.name))
-  const vague = missing.length + undone.length === 0 ? null : whoMayHaveReplaced(graph, last, gone)
+  const accountedFor = withAncestors(graph, [...last.seen, ...deletes.map(({ name }) => name)])
+  const missing = ackedBeforeRead.filter((version) => !version.deletes && !accountedFor.has(version.name))
+  const descendants = descendantsOf(graph, last.seen)
+  const undone = ackedBeforeRead.filter((version) => version.deletes && !covered.has(version.name) && descendants.has(version.name))
+  const vague = missing.length + undone.length === 0 ? null : findPossibleSuperseder(graph, last, accountedFor)
   return {
     ...base,
     lost: vague === null ? missing : [],
     undone: vague === null ? undone : [],
-    leftovers: leftoversOf(graph, last.seen, kept),
-    unread: judged.length < acknowledged.length,
+    leftovers: supersededSiblingsOf(graph, last.seen, covered),
+    unread: ackedBeforeRead.length < acknowledged.length,
     vague,
   }
 }
 
-function whoMayHaveReplaced(graph: VersionGraph, last: VersionRead, gone: ReadonlySet<string>): Operation | null {
+function findPossibleSuperseder(graph: VersionGraph, last: VersionRead, accountedFor: ReadonlySet<string>): HistoryOperation | null {
   const deleted = graph.nameless.find(({ f, begin }) => f === 'del' && begin < last.operation.end)
   if (deleted !== undefined) return deleted
-  const unknown = [...gone].find((name) => !graph.versions.has(name) && mayHaveMade(graph, name))
+  const unknown = [...accountedFor].find((name) => !graph.versions.has(name) && mayHaveMade(graph, name))
   return unknown === undefined ? null : (graph.nameless[0] ?? null)
 }
 
-/** Everything that replaced one of these, through any number of steps. */
-function replacersOf({ versions }: VersionGraph, names: readonly string[]): Set<string> {
+/** Returns all versions that transitively supersede one of `names`. */
+function descendantsOf({ versions }: VersionGraph, names: readonly string[]): Set<string> {
   const by = new Map<string, string[]>()
   for (const { name, over } of versions.values()) {
     for (const older of over) {
@@ -87,50 +95,55 @@ function replacersOf({ versions }: VersionGraph, names: readonly string[]): Set<
   return found
 }
 
-/** Those of the versions shown that another of them replaced. */
-function leftoversOf(graph: VersionGraph, seen: readonly string[], kept: ReadonlySet<string>): Leftover[] {
-  const over = seen.length < 2 ? new Set<string>() : replaced(graph, seen, seen)
+/** Returns the versions in `seen` that another version in `seen` supersedes. */
+function supersededSiblingsOf(graph: VersionGraph, seen: readonly string[], covered: ReadonlySet<string>): SupersededSibling[] {
+  const over = seen.length < 2 ? new Set<string>() : findAncestors(graph, seen, seen)
   if (over.size === 0) return []
-  const deleted = new Set([...kept].flatMap((name) => deletedBy(graph.versions.get(name))))
+  const deleted = new Set([...covered].flatMap((name) => deletedBy(graph.versions.get(name))))
   return [...over].flatMap((name) => {
     const version = graph.versions.get(name)
     return version === undefined || version.deletes ? [] : [{ version, deleted: deleted.has(name) }]
   })
 }
 
-function deletedBy(version: Version | undefined): readonly string[] {
+function deletedBy(version: WrittenVersion | undefined): readonly string[] {
   return version?.deletes === true ? version.over : []
 }
 
-/** `older`: there may be versions that nobody made in this history. */
-function phantomsOf(graph: VersionGraph, read: VersionRead, refused: ReadonlyMap<string, Operation>, older: boolean): Phantom[] {
-  const phantoms: Phantom[] = []
+/** If `older` is true, the run resumed an earlier one, so versions unknown to this history are not phantoms. */
+function phantomsOf(
+  graph: VersionGraph,
+  read: VersionRead,
+  failedWrites: ReadonlyMap<string, HistoryOperation>,
+  older: boolean,
+): PhantomVersion[] {
+  const phantoms: PhantomVersion[] = []
   for (const name of read.seen) {
     const version = graph.versions.get(name)
     if (version !== undefined) {
       if (version.write.begin > read.operation.end) phantoms.push({ read, why: 'later', name })
     } else if (!mayHaveMade(graph, name)) {
-      if (refused.has(name)) phantoms.push({ read, why: 'refused', name })
+      if (failedWrites.has(name)) phantoms.push({ read, why: 'refused', name })
       else if (!older) phantoms.push({ read, why: 'nobody', name })
     }
   }
-  const strange = otherValue(graph, read)
-  if (strange !== null) phantoms.push({ read, why: 'other-value', name: strange })
+  const mismatched = findValueMismatch(graph, read)
+  if (mismatched !== null) phantoms.push({ read, why: 'other-value', name: mismatched })
   return phantoms
 }
 
-/** The history begins with what the key held: a copy that was behind may still show what was there before that. */
+/** Whether the key has data from an earlier run. A lagging replica may then return versions that predate the history. */
 function hadEarlierRun({ versions, nameless }: VersionGraph): boolean {
   return [...[...versions.values()].map(({ write }) => write), ...nameless].some(({ invoke }) => isEarlierWrite(invoke))
 }
 
-/** A version that the read names, where it answers another value than that write wrote. */
-function otherValue(graph: VersionGraph, { operation, seen }: VersionRead): string | null {
+/** Returns a version that the read lists without returning its value, or null. */
+function findValueMismatch(graph: VersionGraph, { operation, seen }: VersionRead): string | null {
   const value = operation.completion?.value
   const shown = new Set(Array.isArray(value) ? value : value === null || value === undefined ? [] : [value])
   for (const name of seen) {
     const version = graph.versions.get(name)
-    const wrote = version === undefined ? undefined : writtenBy(version)
+    const wrote = version === undefined ? undefined : valueOfVersion(version)
     if (wrote !== undefined && wrote !== null && !shown.has(wrote)) return name
   }
   return null

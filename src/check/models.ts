@@ -1,67 +1,78 @@
-import { ownStores } from '../modes/own-stores.ts'
-import { availability, available } from './availability.ts'
-import { bank } from './bank.ts'
-import { counter } from './counter.ts'
-import { eachKey } from './each-key.ts'
-import { FREE, type KvSemantics } from './kv-steps.ts'
+import { modeStores } from '../modes/own-stores.ts'
+import { availabilityChecker, availableChecker } from './availability.ts'
+import { bankChecker } from './bank.ts'
+import { counterChecker } from './counter.ts'
+import { perKey } from './each-key.ts'
+import { type KvSemantics, MUTEX_FREE } from './kv-steps.ts'
 import { checkLinearizable } from './linearizable.ts'
-import { locks } from './locks.ts'
-import { nothingLost } from './nothing-lost.ts'
-import { checkerOf } from './own-store.ts'
-import { askedStore, ofKeys } from './part.ts'
-import { queue } from './queue.ts'
-import { sessions } from './sessions.ts'
-import { set } from './set.ts'
-import { setFull } from './set-full.ts'
-import { staleness } from './staleness.ts'
-import { checkStore } from './stores-of-others.ts'
+import { locksChecker } from './locks.ts'
+import { nothingLostChecker } from './nothing-lost.ts'
+import { modeStoreChecker } from './own-store.ts'
+import { keyValueOnly, storeOfOperation } from './part.ts'
+import { queueChecker } from './queue.ts'
+import { sessionsChecker } from './sessions.ts'
+import { setChecker } from './set.ts'
+import { setFullChecker } from './set-full.ts'
+import { stalenessChecker } from './staleness.ts'
+import { checkInferredKv } from './stores-of-others.ts'
 import type { Checker } from './types.ts'
-import { versions } from './versions.ts'
+import { versionsChecker } from './versions.ts'
 
-/** What a history file may be checked against: `splitbrain check HISTORY.jsonl --model NAME`. */
-export const models: ReadonlyMap<string, Checker> = new Map(
+/** The models that a history file can be checked against: `splitbrain check HISTORY.jsonl --model NAME`. */
+export const historyFileModels: ReadonlyMap<string, Checker> = new Map(
   [
-    ofKeys({
+    keyValueOnly({
       name: 'kv',
       help: "linearizable, as the lab's own store: get put del cas add mul append; absent at first",
       values: 'register',
-      check: checkStore,
+      check: checkInferredKv,
     }),
-    model('kv-strings', 'linearizable get put append on text; "" at first, appends answer nothing', {
+    linearizableModel('kv-strings', 'linearizable get put append on text; "" at first, appends answer nothing', {
       initial: '',
       answers: false,
       refusedCas: 'none',
     }),
-    model('register', 'linearizable read write, one value; null at first', { initial: null, answers: false, refusedCas: 'none' }),
-    model('cas-register', 'as register with cas; a failed cas says nothing', { initial: null, answers: false, refusedCas: 'none' }),
-    model('cas-register-strict', 'as cas-register, but a failed cas met another value', {
+    linearizableModel('register', 'linearizable read write, one value; null at first', {
+      initial: null,
+      answers: false,
+      refusedCas: 'none',
+    }),
+    linearizableModel('cas-register', 'as register with cas; a failed cas says nothing', {
+      initial: null,
+      answers: false,
+      refusedCas: 'none',
+    }),
+    linearizableModel('cas-register-strict', 'as cas-register, but a failed cas met another value', {
       initial: null,
       answers: false,
       refusedCas: 'mismatch',
     }),
-    model('mutex', 'linearizable acquire release; free at first', { initial: FREE, answers: false, refusedCas: 'none' }),
-    ...[nothingLost, versions, sessions, staleness].map((one) => ofKeys({ ...one, values: 'siblings' })),
-    ...[set, setFull].map((one) => ofKeys(eachKey({ ...one, values: 'set' }))),
-    ofKeys(eachKey(counter)),
-    queuesOfFile(),
-    eachKey(bank),
-    availability,
-    available,
-    locks,
-    ...ownStores.map(checkerOf),
+    linearizableModel('mutex', 'linearizable acquire release; free at first', { initial: MUTEX_FREE, answers: false, refusedCas: 'none' }),
+    ...[nothingLostChecker, versionsChecker, sessionsChecker, stalenessChecker].map((checker) =>
+      keyValueOnly({ ...checker, values: 'siblings' }),
+    ),
+    ...[setChecker, setFullChecker].map((checker) => keyValueOnly(perKey({ ...checker, values: 'set' }))),
+    keyValueOnly(perKey(counterChecker)),
+    fileQueueChecker(),
+    perKey(bankChecker),
+    availabilityChecker,
+    availableChecker,
+    locksChecker,
+    ...modeStores.map(modeStoreChecker),
   ].map((checker) => [checker.name, checker]),
 )
 
-/** The lab's own queues are judged as in the lab, where the checker parts them by their keys itself. */
-function queuesOfFile(): Checker {
-  const ofOthers = eachKey(queue)
+/** The checker of the built-in job queue splits by key itself; enqueue/dequeue histories are split here. */
+function fileQueueChecker(): Checker {
+  const genericQueue = perKey(queueChecker)
   return {
-    ...queue,
+    ...queueChecker,
     values: 'queue',
-    check: (history, ...more) => (history.some(({ f }) => askedStore(f) === 'queues') ? queue : ofOthers).check(history, ...more),
+    check: (history, ...rest) =>
+      (history.some(({ f }) => storeOfOperation(f) === 'queues') ? queueChecker : genericQueue).check(history, ...rest),
   }
 }
 
-function model(name: string, help: string, semantics: KvSemantics): Checker {
+function linearizableModel(name: string, help: string, semantics: KvSemantics): Checker {
   return { name, help, values: 'register', check: (history, limits) => checkLinearizable(history, limits, semantics) }
 }

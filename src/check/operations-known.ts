@@ -1,37 +1,39 @@
-/** Which operations a model judges. One that it does not know may have changed everything, so a history with it gets no verdict. */
+/** The operations that each model supports. A history with any other operation is rejected, because its effect is unknown. */
 import { BadHistory } from '../history/bad-history.ts'
 import { isProcessLabel } from '../history/process-label.ts'
 import type { HistoryEvent } from '../history/types.ts'
-import { ownStoreOf } from '../modes/own-stores.ts'
-import { askedStore } from './part.ts'
+import { modeStoreOf } from '../modes/own-stores.ts'
+import { storeOfOperation } from './part.ts'
 
-/** Of a key-value store, and of registers, which are one with a single key. */
-const STORE = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']
-const KEY_VALUE = [...STORE, 'read', 'write']
+const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']
+const KEY_VALUE_OPERATIONS = [...STORE_OPERATIONS, 'read', 'write']
 
-/** What is asked of a workload; `stored`: the same kept in the lab's own store, as text, where nothing is called `read`. */
-const MODELS: Readonly<Record<string, { readonly asks: readonly string[]; readonly stored?: readonly string[] }>> = {
-  set: { asks: ['add', 'read'], stored: STORE },
-  'set-full': { asks: ['add', 'read'], stored: STORE },
-  counter: { asks: ['add', 'read'], stored: STORE },
+/**
+ * `asks` lists the workload's own operations. `stored` lists those allowed when it runs on the key-value store, in a history without
+ * `read`.
+ */
+const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly string[]; readonly stored?: readonly string[] }>> = {
+  set: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
+  'set-full': { asks: ['add', 'read'], stored: STORE_OPERATIONS },
+  counter: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
   queue: { asks: ['enqueue', 'dequeue'] },
   bank: { asks: ['transfer', 'read'] },
   mutex: { asks: ['acquire', 'release'] },
 }
-/** They ask who was answered, and not what. */
-const ANY: ReadonlySet<string> = new Set(['availability', 'available'])
+/** These models look only at whether an operation completed. */
+const ACCEPT_ANY_OPERATION: ReadonlySet<string> = new Set(['availability', 'available'])
 
-/** Throws BadHistory at the first event that the model cannot judge. */
-export function refuseUnknownOperations(history: readonly HistoryEvent[], model: string): void {
-  if (ANY.has(model)) return
-  const { asks, stored } = MODELS[model] ?? { asks: KEY_VALUE }
-  const known = new Set(stored !== undefined && !history.some(({ f }) => f === 'read') ? [...asks, ...stored] : asks)
-  // Other systems have an insert too, which asks none of the lab's stores.
-  const hasOwn = history.some((event) => !known.has(event.f) && ownStoreOf(event.f)?.isAsked(event) === true)
-  const isOfKeys = (f: string): boolean => askedStore(f) === 'keys' || (ownStoreOf(f) !== null && !hasOwn)
-  const at = history.findIndex(({ f, about }) => about === undefined && !known.has(f) && isOfKeys(f))
+/** Throws BadHistory at the first operation that the model does not support. */
+export function rejectUnsupportedOperations(history: readonly HistoryEvent[], model: string): void {
+  if (ACCEPT_ANY_OPERATION.has(model)) return
+  const { asks, stored } = OPERATIONS_BY_MODEL[model] ?? { asks: KEY_VALUE_OPERATIONS }
+  const supported = new Set(stored !== undefined && !history.some(({ f }) => f === 'read') ? [...asks, ...stored] : asks)
+  // Other systems also have operations such as `insert`, so the name alone does not identify a mode's own store.
+  const usesModeStore = history.some((event) => !supported.has(event.f) && modeStoreOf(event.f)?.matches(event) === true)
+  const isKeyValueOperation = (f: string): boolean => storeOfOperation(f) === 'keys' || (modeStoreOf(f) !== null && !usesModeStore)
+  const at = history.findIndex(({ f, about }) => about === undefined && !supported.has(f) && isKeyValueOperation(f))
   if (at === -1) {
-    if (MODELS[model] === undefined) refuseAppendedLists(history)
+    if (OPERATIONS_BY_MODEL[model] === undefined) rejectListAppends(history)
     return
   }
   const f = history[at]?.f
@@ -44,10 +46,10 @@ export function refuseUnknownOperations(history: readonly HistoryEvent[], model:
 }
 
 /**
- * An append of the lab's store makes one text longer, and several values are siblings there. Elsewhere an append may add to a list: what a read answers
- * then looks like siblings, and a right answer would be called wrong. The lab names its clients.
+ * Rejects list-append histories of other tools. The models treat `append` as string concatenation and would mistake a returned list for
+ * siblings. The lab's own histories are recognized by their client names.
  */
-function refuseAppendedLists(history: readonly HistoryEvent[]): void {
+function rejectListAppends(history: readonly HistoryEvent[]): void {
   if (history.some(({ client }) => client !== undefined && !isProcessLabel(client))) return
   const appended = new Set(history.filter(({ f }) => f === 'append').map(({ key, value }) => `${key}\n${String(value)}`))
   if (appended.size === 0) return
@@ -57,7 +59,7 @@ function refuseAppendedLists(history: readonly HistoryEvent[]): void {
       f !== 'append' &&
       Array.isArray(value) &&
       value.length > 1 &&
-      value.every((one) => appended.has(`${key}\n${String(one)}`)),
+      value.every((element) => appended.has(`${key}\n${String(element)}`)),
   )
   if (at === -1) return
   const why =

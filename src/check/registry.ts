@@ -1,25 +1,35 @@
-import { ownStores } from '../modes/own-stores.ts'
-import { availability, available } from './availability.ts'
-import { counter } from './counter.ts'
-import { linearizable } from './linearizable.ts'
-import { locks } from './locks.ts'
-import { nothingLost } from './nothing-lost.ts'
-import { checkerOf } from './own-store.ts'
-import { ofKeys } from './part.ts'
-import { pbs } from './pbs.ts'
-import { queue } from './queue.ts'
-import { sessions } from './sessions.ts'
-import { set } from './set.ts'
-import { setFull } from './set-full.ts'
-import { staleness } from './staleness.ts'
+import { modeStores } from '../modes/own-stores.ts'
+import { availabilityChecker, availableChecker } from './availability.ts'
+import { counterChecker } from './counter.ts'
+import { linearizabilityChecker } from './linearizable.ts'
+import { locksChecker } from './locks.ts'
+import { nothingLostChecker } from './nothing-lost.ts'
+import { modeStoreChecker } from './own-store.ts'
+import { keyValueOnly } from './part.ts'
+import { pbsChecker } from './pbs.ts'
+import { queueChecker } from './queue.ts'
+import { sessionsChecker } from './sessions.ts'
+import { setChecker } from './set.ts'
+import { setFullChecker } from './set-full.ts'
+import { stalenessChecker } from './staleness.ts'
 import type { Checker } from './types.ts'
-import { versions } from './versions.ts'
+import { versionsChecker } from './versions.ts'
 
-/** The checks that labs name: `expect linearizable`, `check nothing-lost`. A new one is a file beside this and a line here. */
+/** The checkers that a lab can name, as in `expect linearizable` or `check nothing-lost`. Register a new checker here. */
 export const checkers: ReadonlyMap<string, Checker> = new Map(
   [
-    ...[linearizable, nothingLost, versions, sessions, set, setFull, counter, staleness, pbs].map(ofKeys),
-    ...[availability, available, locks, queue],
-    ...ownStores.map(checkerOf),
+    ...[
+      linearizabilityChecker,
+      nothingLostChecker,
+      versionsChecker,
+      sessionsChecker,
+      setChecker,
+      setFullChecker,
+      counterChecker,
+      stalenessChecker,
+      pbsChecker,
+    ].map(keyValueOnly),
+    ...[availabilityChecker, availableChecker, locksChecker, queueChecker],
+    ...modeStores.map(modeStoreChecker),
   ].map((checker) => [checker.name, checker]),
 )

@@ -1,9 +1,9 @@
-/** Who shows that a value was gone: the evidence of a stale read. */
-import { isClosingRead } from '../history/closing-reads.ts'
-import type { KvOperation, Step, Value } from './kv-steps.ts'
+/** Finds the evidence for a stale read: an operation which proves that the value had been overwritten. */
+import { isFinalRead } from '../history/closing-reads.ts'
+import type { KvOperation, RegisterStep, RegisterValue } from './kv-steps.ts'
 
-/** What the key held once the step had taken effect; undefined: nobody told. */
-export function leaves(step: Step): Value | undefined {
+/** Returns the key's value after the step, or undefined if it is not known. */
+export function valueAfter(step: RegisterStep): RegisterValue | undefined {
   switch (step.kind) {
     case 'see':
     case 'write':
@@ -17,81 +17,97 @@ export function leaves(step: Step): Value | undefined {
   }
 }
 
-/** It may have put this value there. */
-export function mayLeave(one: KvOperation, value: Value): boolean {
-  if (!changes(one)) return false
-  const left = leaves(one.step)
-  return left === undefined || left === value
+export function mayWrite(operation: KvOperation, value: RegisterValue): boolean {
+  if (!isMutation(operation)) return false
+  const after = valueAfter(operation.step)
+  return after === undefined || after === value
 }
 
-export function changes({ step }: KvOperation): boolean {
+export function isMutation({ step }: KvOperation): boolean {
   return step.kind === 'write' || step.kind === 'swap' || step.kind === 'change'
 }
 
-/** What the key must have held for the step to take effect. */
-export function needs(step: Step): Value | undefined {
+/** Returns the value that the key must hold for the step to apply, or undefined if any will do. */
+export function valueRequiredBy(step: RegisterStep): RegisterValue | undefined {
   return step.kind === 'see' ? step.value : step.kind === 'swap' ? step.from : undefined
 }
 
-export interface Replaced {
-  /** It was answered, with another value there, before the value was asked for. */
+export interface OverwriteEvidence {
+  /** An operation that wrote or observed another value, and completed before the stale read began. */
   readonly by: KvOperation
-  /** Whoever put the value there before, and whoever put there what `by` saw. */
-  readonly makers: readonly KvOperation[]
+  /** The operations that establish the stale value, and the writer of the value that `by` observed. */
+  readonly writers: readonly KvOperation[]
 }
 
 /**
- * Why the key no longer held `value` at the position `asked`; null if no single operation shows it. `steps`: all of the key, without the one that claims
- * to have met the value.
+ * Proves that the key no longer held `value` at position `readBegin`, or returns null if no single operation shows it. `steps` holds the
+ * key's operations except the stale read.
  *
- * Everybody who can have written the value had ended (or, if it was written once, somebody had seen it) before `by` was asked, and
- * `by` met or left another value. So the value was gone, and nobody could bring it back.
+ * Every possible writer of the value had completed (or its only write had been observed) before `by` was invoked, and `by` wrote or
+ * observed another value.
  */
-export function replacedBy(value: Value, asked: number, steps: readonly KvOperation[], initial: Value): Replaced | null {
-  const makers = steps.filter((one) => mayLeave(one, value))
-  const once = makers.length + (value === initial ? 1 : 0) === 1 && makers.every(({ step }) => leaves(step) === value)
-  const witnesses = once ? steps.filter(({ step }) => needs(step) === value) : []
-  const there =
-    makers.length === 0 ? -1 : once ? least([...makers, ...witnesses]) : makers.reduce((latest, { end }) => Math.max(latest, end), -1)
-  const later = once ? casFrom(value, steps) : new Set<Value>()
-  const proofs = steps.filter((one) => {
-    const left = leaves(one.step)
-    return !one.open && one.end < asked && left !== undefined && left !== value && (one.begin > there || later.has(left))
+export function findOverwrite(
+  value: RegisterValue,
+  readBegin: number,
+  steps: readonly KvOperation[],
+  initial: RegisterValue,
+): OverwriteEvidence | null {
+  const writers = steps.filter((operation) => mayWrite(operation, value))
+  const isWrittenOnce = writers.length + (value === initial ? 1 : 0) === 1 && writers.every(({ step }) => valueAfter(step) === value)
+  const observers = isWrittenOnce ? steps.filter(({ step }) => valueRequiredBy(step) === value) : []
+  const writtenBy =
+    writers.length === 0
+      ? -1
+      : isWrittenOnce
+        ? earliestEnd([...writers, ...observers])
+        : writers.reduce((latest, { end }) => Math.max(latest, end), -1)
+  const later = isWrittenOnce ? casSuccessors(value, steps) : new Set<RegisterValue>()
+  const proofs = steps.filter((operation) => {
+    const after = valueAfter(operation.step)
+    return (
+      !operation.open &&
+      operation.end < readBegin &&
+      after !== undefined &&
+      after !== value &&
+      (operation.begin > writtenBy || later.has(after))
+    )
   })
-  // A person names who replaced it rather than who saw that; and the first.
-  const rank = (one: KvOperation) => (changes(one) ? 0 : isClosingRead(one.operation.invoke) ? 2 : 1)
+  // Prefer a write to a read as evidence, a client's read to a final read, and then the earliest.
+  const rank = (operation: KvOperation) => (isMutation(operation) ? 0 : isFinalRead(operation.operation.invoke) ? 2 : 1)
   const [by] = proofs.sort((a, b) => rank(a) - rank(b) || a.end - b.end)
   if (by === undefined) return null
-  const left = leaves(by.step)
-  const source = changes(by) ? undefined : steps.find((one) => changes(one) && one.begin < by.end && leaves(one.step) === left)
-  const seen = witnesses.find(({ end }) => end === there)
-  return { by, makers: [makers.findLast(({ begin }) => begin < by.end), seen, source].filter((one) => one !== undefined) }
+  const after = valueAfter(by.step)
+  const source = isMutation(by)
+    ? undefined
+    : steps.find((operation) => isMutation(operation) && operation.begin < by.end && valueAfter(operation.step) === after)
+  const seen = observers.find(({ end }) => end === writtenBy)
+  return { by, writers: [writers.findLast(({ begin }) => begin < by.end), seen, source].filter((operation) => operation !== undefined) }
 }
 
-function least(some: readonly KvOperation[]): number {
-  return some.reduce((first, { end }) => Math.min(first, end), Number.POSITIVE_INFINITY)
+function earliestEnd(operations: readonly KvOperation[]): number {
+  return operations.reduce((first, { end }) => Math.min(first, end), Number.POSITIVE_INFINITY)
 }
 
-/** Values that cas operations made of this one, through any number of steps; each was written once. */
-function casFrom(value: Value, steps: readonly KvOperation[]): Set<Value> {
-  const written = new Map<Value, number>()
-  const next = new Map<Value, Value[]>()
-  for (const one of steps) {
-    const left = changes(one) ? leaves(one.step) : undefined
-    if (left === undefined) continue
-    written.set(left, (written.get(left) ?? 0) + 1)
-    if (one.step.kind !== 'swap') continue
-    const made = next.get(one.step.from)
-    if (made === undefined) next.set(one.step.from, [left])
-    else made.push(left)
+/** Returns the uniquely written values that are reachable from `value` through cas operations. */
+function casSuccessors(value: RegisterValue, steps: readonly KvOperation[]): Set<RegisterValue> {
+  const written = new Map<RegisterValue, number>()
+  const next = new Map<RegisterValue, RegisterValue[]>()
+  for (const operation of steps) {
+    const after = isMutation(operation) ? valueAfter(operation.step) : undefined
+    if (after === undefined) continue
+    written.set(after, (written.get(after) ?? 0) + 1)
+    if (operation.step.kind !== 'swap') continue
+    const targets = next.get(operation.step.from)
+    if (targets === undefined) next.set(operation.step.from, [after])
+    else targets.push(after)
   }
-  const later = new Set<Value>()
-  const waiting = [value]
-  for (const from of waiting) {
+  const later = new Set<RegisterValue>()
+  const queue = [value]
+  for (const from of queue) {
     for (const to of next.get(from) ?? []) {
       if (later.has(to) || to === value || written.get(to) !== 1) continue
       later.add(to)
-      waiting.push(to)
+      queue.push(to)
     }
   }
   return later

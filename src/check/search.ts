@@ -1,92 +1,99 @@
-import { type Configuration, hasBit, SeenConfigurations, sameWords, setBit, WORD_BITS, withBit, withoutBit } from './configurations.ts'
-import type { Deadline } from './deadline.ts'
-import type { KvOperation, Value } from './kv-steps.ts'
-import { type Action, layOut, type Problem } from './problem.ts'
+import {
+  ConfigurationCache,
+  hasBit,
+  type SearchConfiguration,
+  sameWords,
+  setBit,
+  WORD_BITS,
+  withBit,
+  withoutBit,
+} from './configurations.ts'
+import type { SearchBudget } from './deadline.ts'
+import type { KvOperation, RegisterValue } from './kv-steps.ts'
+import { buildSearchProblem, type SearchAction, type SearchProblem } from './problem.ts'
 import { IMPOSSIBLE } from './values.ts'
 
-/** Where the search could not get past: the answer that fits nowhere, and what the key could have held there. */
-export interface Stuck {
+/** The furthest operation that the search could not linearize, and the values that the key could have held at that point. */
+export interface SearchFailure {
   readonly operation: KvOperation
-  readonly possible: readonly { readonly value: Value; readonly writer: KvOperation | null }[]
+  readonly possible: readonly { readonly value: RegisterValue; readonly writer: KvOperation | null }[]
 }
 
 export type SearchResult =
   | { readonly verdict: 'valid' }
-  | { readonly verdict: 'invalid'; readonly stuck: Stuck }
+  | { readonly verdict: 'invalid'; readonly stuck: SearchFailure }
   | { readonly verdict: 'unknown'; readonly why: string; readonly reached: number; readonly returns: number }
 
-const CLOCK_EVERY = 256
-const MAX_POSSIBLE = 5
+const BUDGET_CHECK_INTERVAL = 256
+const MAX_REPORTED_VALUES = 5
 
 /**
- * Is there an order of these operations of one key, each between its invoke and its return, in which every answer is right?
+ * Searches for a linearization of one key's operations: the algorithm of Wing and Gong (1993) with the memoization of Lowe (2017).
  *
- * Depth first over reduced configurations: an operation takes effect only when a return demands it, so a configuration needs
- * one bit for each operation pending now and nothing for the past. Reads take effect as soon as they fit, which never does
- * harm. A plain write takes effect only if its own return demands it or somebody pending wants its value; in between it may
- * be overwritten unseen (`hidden`) by any other plain write, and then it may vanish at its return. Wing and Gong 1993, Lowe
- * 2017 for the memo; the reduction is checked against an exhaustive search.
+ * The search is depth-first and linearizes an operation only when a return forces it, so a configuration needs one bit per pending
+ * operation. Reads are linearized as soon as they match. A write is linearized only at its own return or when a pending operation needs its
+ * value; otherwise another write may overwrite it unobserved (`hidden`). Tests compare these reductions with an exhaustive search.
  */
-export function search(operations: readonly KvOperation[], initial: Value, deadline: Deadline): SearchResult {
-  const problem = layOut(operations, initial)
-  // Long runs of unknown operations with nobody looking are rarely what happened, and there are very many: short ones first.
-  for (const longest of [1, 3]) {
-    const attempt = new Search(problem, deadline, longest)
+export function searchLinearization(operations: readonly KvOperation[], initial: RegisterValue, budget: SearchBudget): SearchResult {
+  const problem = buildSearchProblem(operations, initial)
+  // Iterative deepening: long chains of unobserved indeterminate updates are numerous and rarely needed, so try short ones first.
+  for (const maxUnobservedUpdates of [1, 3]) {
+    const attempt = new LinearizationSearch(problem, budget, maxUnobservedUpdates)
     const result = attempt.run()
-    if (result.verdict !== 'invalid' || !attempt.cut) return result
+    if (result.verdict !== 'invalid' || !attempt.wasPruned) return result
   }
-  return new Search(problem, deadline, Number.POSITIVE_INFINITY).run()
+  return new LinearizationSearch(problem, budget, Number.POSITIVE_INFINITY).run()
 }
 
-class Search {
-  readonly #problem: Problem
-  readonly #deadline: Deadline
-  readonly #longest: number
-  #cut = false
-  readonly #seen = new SeenConfigurations()
-  readonly #stack: Configuration[] = []
+class LinearizationSearch {
+  readonly #problem: SearchProblem
+  readonly #budget: SearchBudget
+  readonly #maxUnobservedUpdates: number
+  #wasPruned = false
+  readonly #cache = new ConfigurationCache()
+  readonly #stack: SearchConfiguration[] = []
   #furthest = 0
   #possible = new Map<number, number>()
 
-  /** `longest`: how many unknown updates may follow each other with nobody looking. */
-  constructor(problem: Problem, deadline: Deadline, longest: number) {
+  /** `maxUnobservedUpdates` bounds the length of a chain of indeterminate updates that no read observes. */
+  constructor(problem: SearchProblem, budget: SearchBudget, maxUnobservedUpdates: number) {
     this.#problem = problem
-    this.#deadline = deadline
-    this.#longest = longest
+    this.#budget = budget
+    this.#maxUnobservedUpdates = maxUnobservedUpdates
   }
 
-  /** True if `longest` kept it from looking everywhere. */
-  get cut(): boolean {
-    return this.#cut
+  /** Whether `maxUnobservedUpdates` pruned a branch, so that the search was incomplete. */
+  get wasPruned(): boolean {
+    return this.#wasPruned
   }
 
   run(): SearchResult {
-    const words: number[] = new Array(Math.ceil(this.#problem.slots / WORD_BITS)).fill(0)
-    const used: number[] = new Array(this.#problem.opens.length).fill(0)
-    this.#push({ at: 0, state: this.#problem.initial, done: words, hidden: words, used, promise: 0, writer: -1 })
+    const bits: number[] = new Array(Math.ceil(this.#problem.slots / WORD_BITS)).fill(0)
+    const used: number[] = new Array(this.#problem.indeterminate.length).fill(0)
+    this.#push({ at: 0, state: this.#problem.initial, done: bits, hidden: bits, used, promise: 0, writer: -1 })
     const total = this.#problem.returns.length
     for (let steps = 1; ; steps++) {
       const next = this.#stack.pop()
-      if (next === undefined) return { verdict: 'invalid', stuck: this.#stuck() }
+      if (next === undefined) return { verdict: 'invalid', stuck: this.#describeFailure() }
       if (next.at === total) return { verdict: 'valid' }
-      if (steps % CLOCK_EVERY === 0) {
-        const why = this.#deadline.exceeded(this.#seen.held + this.#stack.length)
+      if (steps % BUDGET_CHECK_INTERVAL === 0) {
+        const why = this.#budget.exceeded(this.#cache.size + this.#stack.length)
         if (why !== null) return { verdict: 'unknown', why, reached: this.#furthest, returns: total }
-        this.#seen.forgetBefore(this.#stack[0]?.at ?? next.at)
+        this.#cache.forgetBefore(this.#stack[0]?.at ?? next.at)
       }
       this.#expand(next)
     }
   }
 
-  #push(configuration: Configuration): void {
-    const settled = this.#observe(configuration)
-    if (settled.at < this.#problem.returns.length && !this.#seen.add(settled)) return
-    this.#note(settled)
+  #push(configuration: SearchConfiguration): void {
+    const settled = this.#linearizeReads(configuration)
+    if (settled.at < this.#problem.returns.length && !this.#cache.add(settled)) return
+    this.#recordProgress(settled)
     this.#stack.push(settled)
   }
 
-  /** Whoever is pending and fits what the key holds now has its answer: waiting could only lose the chance. */
-  #observe(configuration: Configuration): Configuration {
+  /** Linearizes every pending read that matches the current value. Deferring such a read can never help. */
+  #linearizeReads(configuration: SearchConfiguration): SearchConfiguration {
     const { at, state } = configuration
     let done: number[] | null = null
     for (const action of this.#pending(at)) {
@@ -98,29 +105,29 @@ class Search {
     return done === null ? configuration : { ...configuration, done, promise: 0 }
   }
 
-  #expand(configuration: Configuration): void {
+  #expand(configuration: SearchConfiguration): void {
     const { at, done, hidden } = configuration
     const returning = this.#action(at)
     if (hasBit(done, returning.slot)) {
       this.#advance(configuration, returning)
       return
     }
-    const mayVanish = hasBit(hidden, returning.slot)
-    // Whoever could notice it has returned: nothing is gained by letting it take effect in sight.
-    if (mayVanish && this.#problem.noticedUntil(returning.apply(configuration.state)) < at) {
+    const isHidden = hasBit(hidden, returning.slot)
+    // No remaining operation can observe this write, so treat it as overwritten.
+    if (isHidden && this.#problem.observableUntil(returning.apply(configuration.state)) < at) {
       this.#advance(configuration, returning)
       return
     }
     const free = configuration.promise === 0
-    this.#expandOpens(configuration)
+    this.#expandIndeterminate(configuration)
     this.#expandPending(configuration, returning)
     if (free || returning.kind !== 'overwrite') this.#apply(configuration, returning, at)
-    // Pushed last, tried first.
-    if (free && mayVanish) this.#advance(configuration, returning)
+    // The stack is last in, first out, so this branch is tried first.
+    if (free && isHidden) this.#advance(configuration, returning)
   }
 
-  /** The returning operation is over; its bit is free for the next. */
-  #advance(configuration: Configuration, returning: Action): void {
+  /** Moves past a return and frees the operation's slot. */
+  #advance(configuration: SearchConfiguration, returning: SearchAction): void {
     this.#push({
       ...configuration,
       at: configuration.at + 1,
@@ -129,105 +136,104 @@ class Search {
     })
   }
 
-  #expandOpens(configuration: Configuration): void {
+  #expandIndeterminate(configuration: SearchConfiguration): void {
     const { at, state, used, hidden, promise } = configuration
-    for (const [number, { action, from }] of this.#problem.opens.entries()) {
-      const spent = used[number] ?? 0
-      const next = from[spent]
+    for (const [index, { action, from }] of this.#problem.indeterminate.entries()) {
+      const usedCount = used[index] ?? 0
+      const next = from[usedCount]
       if (next === undefined || next > at) continue
-      const made = action.apply(state)
-      if (made === IMPOSSIBLE) continue
-      // Writing again what is there already still helps, if it hides a pending write.
+      const nextState = action.apply(state)
+      if (nextState === IMPOSSIBLE) continue
+      // Rewriting the current value is useful only if it hides a pending write.
       const hides = action.kind === 'overwrite' ? this.#hideWrites(configuration, -1) : hidden
-      if (made === state && sameWords(hides, hidden)) continue
-      if (action.kind === 'overwrite' && (promise > 0 || !this.#wanted(made, configuration))) continue
+      if (nextState === state && sameWords(hides, hidden)) continue
+      if (action.kind === 'overwrite' && (promise > 0 || !this.#isAwaited(nextState, configuration))) continue
       const promised = Math.max(promise, 1) + (action.kind === 'update' ? 1 : 0)
-      if (promised - 1 > this.#longest) {
-        this.#cut = true
+      if (promised - 1 > this.#maxUnobservedUpdates) {
+        this.#wasPruned = true
         continue
       }
-      const spentMore = used.slice()
-      spentMore[number] = spent + 1
+      const nextUsed = used.slice()
+      nextUsed[index] = usedCount + 1
       this.#push({
         ...configuration,
-        state: made,
-        used: spentMore,
+        state: nextState,
+        used: nextUsed,
         hidden: hides,
         promise: promised,
-        writer: -2 - number,
+        writer: -2 - index,
       })
     }
   }
 
-  #expandPending(configuration: Configuration, returning: Action): void {
+  #expandPending(configuration: SearchConfiguration, returning: SearchAction): void {
     const { at, state, done, promise } = configuration
     const { pending, pendingFrom } = this.#problem
     for (let i = pendingFrom[at] ?? 0; i < (pendingFrom[at + 1] ?? 0); i++) {
-      const number = pending[i] ?? 0
-      const action = this.#action(number)
+      const index = pending[i] ?? 0
+      const action = this.#action(index)
       if (action === returning || action.kind === 'observe' || hasBit(done, action.slot)) continue
-      const made = action.apply(state)
-      if (made === IMPOSSIBLE) continue
-      if (action.kind === 'overwrite' && (promise > 0 || !this.#wanted(made, configuration))) continue
-      this.#apply(configuration, action, number)
+      const nextState = action.apply(state)
+      if (nextState === IMPOSSIBLE) continue
+      if (action.kind === 'overwrite' && (promise > 0 || !this.#isAwaited(nextState, configuration))) continue
+      this.#apply(configuration, action, index)
     }
   }
 
-  #apply(configuration: Configuration, action: Action, number: number): void {
-    const made = action.apply(configuration.state)
-    if (made === IMPOSSIBLE) return
+  #apply(configuration: SearchConfiguration, action: SearchAction, index: number): void {
+    const nextState = action.apply(configuration.state)
+    if (nextState === IMPOSSIBLE) return
     const hidden = action.kind === 'overwrite' ? this.#hideWrites(configuration, action.slot) : configuration.hidden
     this.#push({
       ...configuration,
-      state: made,
+      state: nextState,
       done: withBit(configuration.done, action.slot),
       hidden: withoutBit(hidden, action.slot),
-      promise: action.kind === 'overwrite' && number !== configuration.at ? 1 : 0,
-      writer: number,
+      promise: action.kind === 'overwrite' && index !== configuration.at ? 1 : 0,
+      writer: index,
     })
   }
 
-  /** Is somebody waiting for the key to hold this value? */
-  #wanted(value: number, configuration: Configuration): boolean {
+  /** Whether a pending or indeterminate operation could apply to this value. */
+  #isAwaited(value: number, configuration: SearchConfiguration): boolean {
     const { at, done, used } = configuration
     for (const action of this.#pending(at)) {
       if (action.kind !== 'overwrite' && !hasBit(done, action.slot) && action.apply(value) !== IMPOSSIBLE) return true
     }
-    return this.#problem.opens.some(({ action, from }, number) => {
-      const next = from[used[number] ?? 0]
+    return this.#problem.indeterminate.some(({ action, from }, index) => {
+      const next = from[used[index] ?? 0]
       return action.kind === 'update' && next !== undefined && next <= at && action.apply(value) !== IMPOSSIBLE
     })
   }
 
-  /** Every other pending plain write could have taken effect just before this one, unseen. */
-  #hideWrites({ at, done, hidden }: Configuration, except: number): readonly number[] {
-    const words = hidden.slice()
-    for (const { kind, slot } of this.#pending(at)) if (kind === 'overwrite' && slot !== except && !hasBit(done, slot)) setBit(words, slot)
-    return words
+  /** Marks all other pending writes as hidden: each could have been linearized just before this write. */
+  #hideWrites({ at, done, hidden }: SearchConfiguration, except: number): readonly number[] {
+    const bits = hidden.slice()
+    for (const { kind, slot } of this.#pending(at)) if (kind === 'overwrite' && slot !== except && !hasBit(done, slot)) setBit(bits, slot)
+    return bits
   }
 
-  *#pending(at: number): Generator<Action> {
+  *#pending(at: number): Generator<SearchAction> {
     const { pending, pendingFrom } = this.#problem
     for (let i = pendingFrom[at] ?? 0; i < (pendingFrom[at + 1] ?? 0); i++) yield this.#action(pending[i] ?? 0)
   }
 
-  #action(number: number): Action {
-    const action = this.#problem.returns[number]
-    if (action === undefined) throw new RangeError(`no return has number ${number}`)
+  #action(index: number): SearchAction {
+    const action = this.#problem.returns[index]
+    if (action === undefined) throw new RangeError(`no return has number ${index}`)
     return action
   }
 
-  /** Remembers what the key could hold at the furthest return met so far. */
-  #note({ at, state, writer }: Configuration): void {
+  #recordProgress({ at, state, writer }: SearchConfiguration): void {
     if (at < this.#furthest) return
     if (at > this.#furthest) {
       this.#furthest = at
       this.#possible = new Map()
     }
-    if (this.#possible.size < MAX_POSSIBLE && !this.#possible.has(state)) this.#possible.set(state, writer)
+    if (this.#possible.size < MAX_REPORTED_VALUES && !this.#possible.has(state)) this.#possible.set(state, writer)
   }
 
-  #stuck(): Stuck {
+  #describeFailure(): SearchFailure {
     const possible = [...this.#possible].map(([state, writer]) => ({
       value: this.#problem.values.valueOf(state),
       writer: this.#writer(writer),
@@ -235,9 +241,9 @@ class Search {
     return { operation: this.#action(this.#furthest).source, possible }
   }
 
-  #writer(number: number): KvOperation | null {
-    if (number === -1) return null
-    if (number >= 0) return this.#action(number).source
-    return this.#problem.opens[-2 - number]?.action.source ?? null
+  #writer(index: number): KvOperation | null {
+    if (index === -1) return null
+    if (index >= 0) return this.#action(index).source
+    return this.#problem.indeterminate[-2 - index]?.action.source ?? null
   }
 }

@@ -1,42 +1,42 @@
-/** What each client did with a key, one thing after the other, and what it knew when it did it. */
-import type { Operation } from '../history/operations.ts'
-import type { Version, VersionGraph, VersionRead } from './lineage.ts'
-import { who } from './words.ts'
+/** Replays each client's reads and writes on a key, along with what the client had written and read before each. */
+import type { HistoryOperation } from '../history/operations.ts'
+import type { VersionGraph, VersionRead, WrittenVersion } from './lineage.ts'
+import { clientNameOf } from './words.ts'
 
 export type SessionStep =
   | {
       readonly kind: 'read'
       readonly read: VersionRead
-      /** Its own acknowledged writes, but for those that it knows were replaced: by a later one of its own, or by what it has read since. */
+      /** The client's acknowledged writes, except those that it knows to be superseded. */
       readonly own: readonly string[]
-      /** Its answered read before this. */
+      /** The client's previous successful read. */
       readonly previous: VersionRead | null
     }
   | {
       readonly kind: 'write'
-      readonly version: Version
-      /** Its own acknowledged write before this. */
-      readonly after: Version | null
+      readonly version: WrittenVersion
+      /** The client's previous acknowledged write. */
+      readonly after: WrittenVersion | null
       readonly previous: VersionRead | null
     }
 
-interface Session {
+interface ClientSession {
   own: string[]
-  last: Version | null
+  last: WrittenVersion | null
   previous: VersionRead | null
 }
 
-/** In the order they were asked. What a client has not heard the end of, it does not know yet. */
-export function* readsAndWrites({ versions, reads, readToWrite }: VersionGraph): Generator<SessionStep> {
+/** Yields the steps in invocation order. An operation enters its client's session state only when it completes. */
+export function* sessionStepsOf({ versions, reads, readToWrite }: VersionGraph): Generator<SessionStep> {
   const readOf = new Map([...reads, ...readToWrite].map((read) => [read.operation, read]))
   const versionOf = new Map([...versions.values()].map((version) => [version.write, version]))
-  const points = [...new Set([...readOf.keys(), ...versionOf.keys()])].flatMap((operation): [number, Operation][] => [
+  const points = [...new Set([...readOf.keys(), ...versionOf.keys()])].flatMap((operation): [number, HistoryOperation][] => [
     [operation.begin, operation],
     [operation.end, operation],
   ])
-  const sessions = new Map<string, Session>()
+  const sessions = new Map<string, ClientSession>()
   for (const [at, operation] of points.filter(([when]) => Number.isFinite(when)).sort((a, b) => a[0] - b[0])) {
-    const client = who(operation.invoke)
+    const client = clientNameOf(operation.invoke)
     const session = sessions.get(client) ?? { own: [], last: null, previous: null }
     sessions.set(client, session)
     const read = readOf.get(operation)
@@ -48,7 +48,7 @@ export function* readsAndWrites({ versions, reads, readToWrite }: VersionGraph):
       continue
     }
     if (read !== undefined) {
-      // What this read misses, or shows replaced, is asked for once; that a later read goes back behind this one is another matter.
+      // Count a missed write only once. If a later read goes back further, that violates monotonic reads instead.
       session.own = session.own.filter((name) => read.seen.includes(name))
       session.previous = read
     }

@@ -1,29 +1,28 @@
-/** How fresh reads are, by how long after the newest write's acknowledgement they were asked (t-visibility). */
-import type { Operation } from '../history/operations.ts'
+/** Reports t-visibility: the probability that a read is fresh, by the time since the latest write was acknowledged. */
+import type { HistoryOperation } from '../history/operations.ts'
 import type { HistoryEvent } from '../history/types.ts'
-import { askedOperations } from './elements.ts'
-import { hasLineage, type Version, type VersionGraph, type VersionRead, versionGraphs, walkBack } from './lineage.ts'
-import { placesAsLineage } from './places.ts'
+import { clientOperations } from './elements.ts'
+import { hasLineage, searchAncestors, type VersionGraph, type VersionRead, versionGraphs, type WrittenVersion } from './lineage.ts'
+import { withLogIndexLineage } from './places.ts'
 import type { Checker, Verdict } from './types.ts'
-import { wilson } from './wilson.ts'
-import { percent, plural } from './words.ts'
+import { wilsonInterval } from './wilson.ts'
+import { formatPercentOf, plural } from './words.ts'
 
-/** Where the stretches of time begin in which reads are counted together. Milliseconds after the acknowledgement. */
-const EDGES_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000]
-/** Versions that a stale read missed are counted this far. */
+/** Bucket boundaries, as time since the write's acknowledgement. */
+const BUCKET_EDGES_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000]
 const MAX_MISSED = 100
 
-/** One read of a key that had been written. */
-export interface Probe {
-  readonly read: Operation
-  /** The newest write that had been acknowledged before it. */
-  readonly write: Operation
-  /** Between the acknowledgement of the newest write before it and its question. Milliseconds. */
+/** A read of a key that has an acknowledged write. */
+export interface FreshnessSample {
+  readonly read: HistoryOperation
+  /** The latest write acknowledged before the read. */
+  readonly write: HistoryOperation
+  /** Time from that write's acknowledgement to the read's invocation. */
   readonly tMs: number
   readonly fresh: boolean
-  /** It shows the newest write, or what came after; of those beside it some may be missing. */
+  /** Whether the read reflects the latest write, even if it misses concurrent siblings. */
   readonly showsNewest: boolean
-  /** How many acknowledged versions newer than what it shows it missed. */
+  /** Number of acknowledged versions that the read missed. */
   readonly missed: number
 }
 
@@ -31,47 +30,47 @@ export interface FreshnessBucket {
   readonly fromMs: number
   readonly reads: number
   readonly fresh: number
-  /** In which P(fresh) lies with 95 %. */
+  /** The 95 % confidence interval of P(fresh). */
   readonly interval: readonly [low: number, high: number]
-  /** Of all reads of the stretch. */
+  /** Mean number of missed versions over all reads in the bucket. */
   readonly meanMissed: number
 }
 
-export function probesOf(operations: readonly Operation[]): Probe[] {
-  return [...versionGraphs(operations).values()].flatMap(probesOfKey)
+export function freshnessSamplesOf(operations: readonly HistoryOperation[]): FreshnessSample[] {
+  return [...versionGraphs(operations).values()].flatMap(samplesOfKey)
 }
 
-/** Empty stretches are left out. */
-export function freshness(probes: readonly Probe[], edgesMs: readonly number[] = EDGES_MS): FreshnessBucket[] {
+/** Groups the samples by time since the write, omitting empty buckets. */
+export function freshnessBuckets(samples: readonly FreshnessSample[], edgesMs: readonly number[] = BUCKET_EDGES_MS): FreshnessBucket[] {
   return edgesMs.flatMap((fromMs, at) => {
-    const inside = probes.filter(({ tMs }) => tMs >= fromMs && tMs < (edgesMs[at + 1] ?? Number.POSITIVE_INFINITY))
+    const inside = samples.filter(({ tMs }) => tMs >= fromMs && tMs < (edgesMs[at + 1] ?? Number.POSITIVE_INFINITY))
     if (inside.length === 0) return []
-    const fresh = inside.filter((probe) => probe.fresh).length
-    const missed = inside.reduce((sum, probe) => sum + probe.missed, 0)
-    return [{ fromMs, reads: inside.length, fresh, interval: wilson(fresh, inside.length), meanMissed: missed / inside.length }]
+    const fresh = inside.filter((sample) => sample.fresh).length
+    const missed = inside.reduce((sum, sample) => sum + sample.missed, 0)
+    return [{ fromMs, reads: inside.length, fresh, interval: wilsonInterval(fresh, inside.length), meanMissed: missed / inside.length }]
   })
 }
 
-export const staleness: Checker = {
+export const stalenessChecker: Checker = {
   name: 'staleness',
   help: 'a report: how likely a read is fresh so long after a write was acknowledged, and how many versions it misses',
   check: checkStaleness,
 }
 
-function checkStaleness(told: readonly HistoryEvent[]): Verdict {
-  const history = placesAsLineage(told)
-  const { operations, counts } = askedOperations(history)
+function checkStaleness(recorded: readonly HistoryEvent[]): Verdict {
+  const history = withLogIndexLineage(recorded)
+  const { operations, counts } = clientOperations(history)
   const unknown = (why: string): Verdict => ({ verdict: 'unknown', why, witness: [], ...counts })
   if (!hasLineage(history)) return unknown('no answer tells which versions it is about')
-  const probes = probesOf(operations)
-  if (probes.length === 0) return unknown('no key was read after an acknowledged write')
-  const stale = probes.filter(({ fresh }) => !fresh)
-  const most = stale.reduce((worst, { missed }) => Math.max(worst, missed), 0)
+  const samples = freshnessSamplesOf(operations)
+  if (samples.length === 0) return unknown('no key was read after an acknowledged write')
+  const stale = samples.filter(({ fresh }) => !fresh)
+  const maxMissed = stale.reduce((worst, { missed }) => Math.max(worst, missed), 0)
   const oldest = stale.reduce((longest, { tMs }) => Math.max(longest, tMs), 0)
   const worst =
-    stale.length === 0 ? '' : `; the last ${oldest.toFixed(1)} ms after the write, and at most ${plural(most, 'version')} behind`
-  const why = `${stale.length} of ${probes.length} reads were stale (${percent(stale.length, probes.length)})${worst}`
-  return { verdict: 'valid', why, witness: [], rows: rowsOf(freshness(probes)), ...counts }
+    stale.length === 0 ? '' : `; the last ${oldest.toFixed(1)} ms after the write, and at most ${plural(maxMissed, 'version')} behind`
+  const why = `${stale.length} of ${samples.length} reads were stale (${formatPercentOf(stale.length, samples.length)})${worst}`
+  return { verdict: 'valid', why, witness: [], rows: rowsOf(freshnessBuckets(samples)), ...counts }
 }
 
 function rowsOf(buckets: readonly FreshnessBucket[]): string[][] {
@@ -89,47 +88,48 @@ function rowsOf(buckets: readonly FreshnessBucket[]): string[][] {
 }
 
 /**
- * A read shows a write, or what replaced it, or what was asked only after it had been acknowledged: all of it is fresh, unless a later read
- * shows that the write was still there, beside the others.
+ * A read reflects a write if it returns that write, a descendant, or a write invoked after its acknowledgement. The last does not count if
+ * a later read shows that the write survived as a sibling.
  */
-function probesOfKey(graph: VersionGraph): Probe[] {
+function samplesOfKey(graph: VersionGraph): FreshnessSample[] {
   const acknowledged = [...graph.versions.values()].filter((version) => version.acknowledged).sort((a, b) => a.write.end - b.write.end)
   const lastShown = new Map(graph.reads.flatMap(({ operation, seen }) => seen.map((name) => [name, operation.begin] as const)))
-  /** Acknowledged, and shown by a read that is still to come. */
-  let there: Version[] = []
-  const probes: Probe[] = []
+  /** Acknowledged versions that a later read returns. */
+  let stillVisible: WrittenVersion[] = []
+  const samples: FreshnessSample[] = []
   let before = 0
   for (const read of graph.reads) {
     const { begin, invoke } = read.operation
-    for (let next = acknowledged[before]; next !== undefined && next.write.end < begin; next = acknowledged[++before]) there.push(next)
-    there = there.filter(({ name }) => (lastShown.get(name) ?? -1) > begin)
+    for (let next = acknowledged[before]; next !== undefined && next.write.end < begin; next = acknowledged[++before])
+      stillVisible.push(next)
+    stillVisible = stillVisible.filter(({ name }) => (lastShown.get(name) ?? -1) > begin)
     const newest = acknowledged[before - 1]
-    const answered = newest?.write.completion
-    if (newest === undefined || answered == null) continue
+    const acknowledgement = newest?.write.completion
+    if (newest === undefined || acknowledgement == null) continue
     const newer = newerThan(graph, read, acknowledged.slice(Math.max(0, before - MAX_MISSED), before))
-    const beside = there.filter(({ name }) => !read.seen.includes(name)).map(({ name }) => name)
-    const replaced = beside.length === 0 ? null : walkBack(graph, read.seen, beside)
+    const missingSiblings = stillVisible.filter(({ name }) => !read.seen.includes(name)).map(({ name }) => name)
+    const replaced = missingSiblings.length === 0 ? null : searchAncestors(graph, read.seen, missingSiblings)
     if (newer === null || replaced?.vague === true) continue
-    const missed = new Set([...newer, ...beside.filter((name) => replaced?.found.has(name) === false)]).size
-    probes.push({
+    const missed = new Set([...newer, ...missingSiblings.filter((name) => replaced?.found.has(name) === false)]).size
+    samples.push({
       read: read.operation,
       write: newest.write,
-      tMs: (invoke.time - answered.time) / 1e6,
+      tMs: (invoke.time - acknowledgement.time) / 1e6,
       fresh: missed === 0,
       showsNewest: newer.length === 0,
       missed,
     })
   }
-  return probes
+  return samples
 }
 
-/** Those of the versions that came after what the read shows. Null if what it shows nobody can place. */
-function newerThan(graph: VersionGraph, { seen }: VersionRead, versions: readonly Version[]): string[] | null {
+/** Returns the versions that are newer than those read, or null if the read has a version of unknown lineage. */
+function newerThan(graph: VersionGraph, { seen }: VersionRead, versions: readonly WrittenVersion[]): string[] | null {
   const latest = seen.reduce((begin, name) => Math.max(begin, graph.versions.get(name)?.write.begin ?? -1), -1)
   const newer: string[] = []
   for (const { name, write } of versions.toReversed()) {
     if (seen.includes(name) || latest > write.end) return newer
-    const { found, vague } = walkBack(graph, seen, [name])
+    const { found, vague } = searchAncestors(graph, seen, [name])
     if (vague) return null
     if (found.has(name)) return newer
     newer.push(name)

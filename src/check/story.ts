@@ -1,257 +1,286 @@
 /**
- * Why the operations of one key cannot be in one order, as a person would tell it: the first answer that was wrong, and who had done what
- * before it. The one place where this is put into words: terminal, reports, pages and replay show these.
+ * Explains why the operations of one key are not linearizable: the first impossible result, and the operations that contradict it. The
+ * terminal, reports and replay all show this text.
  */
-import type { Operation } from '../history/operations.ts'
-import type { Violation } from './clusters.ts'
-import { copiesOf } from './copies.ts'
-import { Deadline } from './deadline.ts'
-import { textOf } from './elements.ts'
-import { firstBreach } from './first-breach.ts'
-import { judgeKey, type KeyVerdict } from './judge-key.ts'
-import { type KvOperation, type KvSemantics, type Step, stepsByKey, type Value } from './kv-steps.ts'
-import { mutexStory } from './mutex-story.ts'
-import { actor, clockOf, deed, found, titled, valueWords } from './phrases.ts'
-import { changes, leaves, mayLeave, needs, type Replaced, replacedBy } from './replaced-by.ts'
-import { IMPOSSIBLE, Values } from './values.ts'
-import { showValue } from './words.ts'
+import type { HistoryOperation } from '../history/operations.ts'
+import type { KeyViolation } from './clusters.ts'
+import { unsequencedSendsOf } from './copies.ts'
+import { SearchBudget } from './deadline.ts'
+import { valueTextOf } from './elements.ts'
+import { shortestInvalidPrefix } from './first-breach.ts'
+import { checkKey, type KeyVerdict } from './judge-key.ts'
+import { type KvOperation, type KvSemantics, type RegisterStep, type RegisterValue, stepsByKey } from './kv-steps.ts'
+import { explainMutexViolation } from './mutex-story.ts'
+import {
+  describeClient,
+  describeOperation,
+  describeRegisterValue,
+  describeResult,
+  operationTimeFormatter,
+  withViolationTitle,
+} from './phrases.ts'
+import { findOverwrite, isMutation, mayWrite, type OverwriteEvidence, valueAfter, valueRequiredBy } from './replaced-by.ts'
+import { IMPOSSIBLE, ValueTable } from './values.ts'
+import { formatHistoryValue } from './words.ts'
 
-/** To find the beginning, and what would have been right: a search that takes longer leaves the story less exact, never untrue. */
+/** The budget for finding an explanation. If it runs out, the explanation is less specific but still true. */
 const LIMITS = { timeMs: 5_000, configurations: 500_000 } as const
-/** Operations or values that are tried as an explanation, the newest first. */
-const MOST_TRIED = 20
+/** Number of recent operations or values that are tried as an explanation. */
+const MAX_CANDIDATES = 20
 
 /**
- * `operations`: all of one key, refused ones too, known to fit no order. `stuckAt`: where a search could not go on, if one was needed. Null: within
- * the limits no explanation was found.
+ * `operations` holds the whole non-linearizable history of one key, including failed operations. `stuckAt` is the position at which the
+ * search failed, if one ran. Returns null if no explanation was found within the budget.
  */
-export function storyOf(key: string, operations: readonly Operation[], semantics: KvSemantics, stuckAt?: number): Violation | null {
-  const deadline = new Deadline(LIMITS)
-  const stepsOf = (some: readonly Operation[]) => stepsByKey(some, semantics).get(key) ?? []
-  const judge = (steps: readonly KvOperation[]) => judgeKey(steps, semantics.initial, deadline)
-  const broken = (some: readonly Operation[]): boolean | null => {
-    const { verdict } = judge(stepsOf(some))
+export function explainNonLinearizable(
+  key: string,
+  operations: readonly HistoryOperation[],
+  semantics: KvSemantics,
+  stuckAt?: number,
+): KeyViolation | null {
+  const budget = new SearchBudget(LIMITS)
+  const stepsOf = (subset: readonly HistoryOperation[]) => stepsByKey(subset, semantics).get(key) ?? []
+  const check = (steps: readonly KvOperation[]) => checkKey(steps, semantics.initial, budget)
+  const isInvalid = (subset: readonly HistoryOperation[]): boolean | null => {
+    const { verdict } = check(stepsOf(subset))
     return verdict === 'unknown' ? null : verdict === 'invalid'
   }
-  const beginning = firstBreach(operations, broken, stuckAt)
-  if (beginning === null) return null
-  const steps = stepsOf(beginning.operations)
-  const last = steps.find(({ operation }) => operation === beginning.last)
-  const scene: Scene = {
+  const prefix = shortestInvalidPrefix(operations, isInvalid, stuckAt)
+  if (prefix === null) return null
+  const steps = stepsOf(prefix.operations)
+  const last = steps.find(({ operation }) => operation === prefix.last)
+  const context: ViolationContext = {
     key,
     all: operations,
-    others: steps.filter((one) => one !== last),
+    others: steps.filter((candidate) => candidate !== last),
     initial: semantics.initial,
-    fits: (some) => judge(some).verdict === 'valid',
-    evidence: () => evidence(steps, last ?? null, judge),
+    isLinearizable: (subset) => check(subset).verdict === 'valid',
+    evidence: () => evidence(steps, last ?? null, check),
   }
-  // What was refused did not happen: do the others fit without it?
-  if (last === undefined || (last.operation.outcome === 'fail' && !scene.fits(scene.others))) return refusedButSeen(scene, beginning.last)
-  const known = mayHaveBeen(scene, needs(last.step))
+  // A failed write has no effect. If the others are not linearizable without it, some operation observed it.
+  if (last === undefined || (last.operation.outcome === 'fail' && !context.isLinearizable(context.others)))
+    return explainFailedWriteObserved(context, prefix.last)
+  const plausible = mayHaveHeld(context, valueRequiredBy(last.step))
   return (
-    mutexStory(key, scene.others, last, scene.evidence) ??
-    severalValues(scene, last) ??
-    refusedForNothing(scene, last) ??
-    bothWon(scene, last) ??
-    (known ? stale(scene, last) : null) ??
-    counted(scene, last) ??
-    (known ? null : fromNowhere(scene, last)) ??
-    wrong(scene, last)
+    explainMutexViolation(key, context.others, last, context.evidence) ??
+    explainSiblingRead(context, last) ??
+    explainSpuriousCasFailure(context, last) ??
+    explainDoubleCas(context, last) ??
+    (plausible ? explainStaleRead(context, last) : null) ??
+    explainLostOrDuplicated(context, last) ??
+    (plausible ? null : explainPhantomValue(context, last)) ??
+    explainWrongResult(context, last)
   )
 }
 
-/** Without reads that add nothing; where that is too much to read, what the judge names. */
+/** Returns a small witness: only the writes and `last` if they suffice, and the checker's own witness if that is still too long. */
 function evidence(
   steps: readonly KvOperation[],
   last: KvOperation | null,
-  judge: (some: readonly KvOperation[]) => KeyVerdict,
+  check: (subset: readonly KvOperation[]) => KeyVerdict,
 ): readonly KvOperation[] {
-  const written = steps.filter((one) => changes(one) || one === last)
-  const enough = judge(written).verdict === 'invalid' ? written : steps
-  if (enough.length <= MOST_TRIED) return enough
-  const verdict = judge(steps)
+  const written = steps.filter((candidate) => isMutation(candidate) || candidate === last)
+  const enough = check(written).verdict === 'invalid' ? written : steps
+  if (enough.length <= MAX_CANDIDATES) return enough
+  const verdict = check(steps)
   return verdict.verdict === 'invalid' ? verdict.witness : last === null ? [] : [last]
 }
 
-interface Scene {
+interface ViolationContext {
   readonly key: string
-  /** Of the whole history. */
-  readonly all: readonly Operation[]
-  /** All that had been asked when the wrong answer came, without the wrong one. */
+  /** The key's operations in the whole history. */
+  readonly all: readonly HistoryOperation[]
+  /** The other operations invoked before the impossible result. */
   readonly others: readonly KvOperation[]
-  readonly initial: Value
-  fits(steps: readonly KvOperation[]): boolean
-  /** Operations that show it, where no story picks out a few. */
+  readonly initial: RegisterValue
+  isLinearizable(steps: readonly KvOperation[]): boolean
+  /** Returns a generic witness, for explanations that do not select their own. */
   evidence(): readonly KvOperation[]
 }
 
-/** Somebody had seen what was then refused. */
-function refusedButSeen({ key, others, evidence }: Scene, refused: Operation): Violation {
-  const { f, invoke } = refused
-  const value = textOf(f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value)
+/** Explains a write that was reported as failed although its value was observed. */
+function explainFailedWriteObserved({ key, others, evidence }: ViolationContext, failed: HistoryOperation): KeyViolation {
+  const { f, invoke } = failed
+  const value = valueTextOf(f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value)
   const reader = others.find(
-    ({ step, open, end }) => !open && needs(step) === value && !others.some((one) => one.begin < end && mayLeave(one, value)),
+    ({ step, open, end }) =>
+      !open && valueRequiredBy(step) === value && !others.some((candidate) => candidate.begin < end && mayWrite(candidate, value)),
   )
-  const at = clockOf(reader === undefined ? [refused] : [reader.operation, refused])
+  const at = operationTimeFormatter(reader === undefined ? [failed] : [reader.operation, failed])
   if (reader === undefined) {
-    const why = `${deed(refused)} was refused at ${at(refused)}, but answers before that show that it happened`
-    return { why: titled('refused', key, why), witness: [...evidence(), ...asStep(refused)] }
+    const why = `${describeOperation(failed)} was refused at ${at(failed)}, but answers before that show that it happened`
+    return { why: withViolationTitle('refused', key, why), witness: [...evidence(), ...asWitnessOnly(failed)] }
   }
-  const why = `${found(reader)} at ${at(reader.operation)}, but ${deed(refused)} was refused at ${at(refused)}, and nobody else had written it`
-  return { why: titled('refused', key, why), witness: [reader, ...asStep(refused)] }
+  const why = `${describeResult(reader)} at ${at(reader.operation)}, but ${describeOperation(failed)} was refused at ${at(failed)}, and nobody else had written it`
+  return { why: withViolationTitle('refused', key, why), witness: [reader, ...asWitnessOnly(failed)] }
 }
 
-/** Of an operation that is no evidence: for its lines alone. */
-function asStep(operation: Operation): KvOperation[] {
+/** Wraps a failed operation so that it can appear in a witness. */
+function asWitnessOnly(operation: HistoryOperation): KvOperation[] {
   return [{ operation, step: { kind: 'absurd' }, open: false, begin: operation.begin, end: operation.end }]
 }
 
-/** A cas refused although the key held, in every order that fits the other answers, what it expected. */
-function refusedForNothing({ key, evidence }: Scene, { operation, step }: KvOperation): Violation | null {
+/** Explains a cas that failed although the key held the expected value in every valid order. */
+function explainSpuriousCasFailure({ key, evidence }: ViolationContext, { operation, step }: KvOperation): KeyViolation | null {
   const { value } = operation.invoke
   if ((step.kind !== 'absurd' && step.kind !== 'see-not') || !Array.isArray(value)) return null
   const although =
-    step.kind === 'absurd' ? `although it found ${showValue(value[0])}, as expected` : `although the key held ${showValue(value[0])}`
-  const why = `${deed(operation)} was refused at ${clockOf([operation])(operation)}, ${although}`
-  return { why: titled('wrong', key, why), witness: evidence() }
+    step.kind === 'absurd'
+      ? `although it found ${formatHistoryValue(value[0])}, as expected`
+      : `although the key held ${formatHistoryValue(value[0])}`
+  const why = `${describeOperation(operation)} was refused at ${operationTimeFormatter([operation])(operation)}, ${although}`
+  return { why: withViolationTitle('wrong', key, why), witness: evidence() }
 }
 
-function severalValues({ key }: Scene, last: KvOperation): Violation | null {
+function explainSiblingRead({ key }: ViolationContext, last: KvOperation): KeyViolation | null {
   if (last.step.kind !== 'see-many') return null
   const { length } = last.step.values
-  const why = `${found(last)} at ${clockOf([last.operation])(last.operation)}: ${length} values at once, where one copy of the key holds one`
-  return { why: titled('several', key, why), witness: [last] }
+  const why = `${describeResult(last)} at ${operationTimeFormatter([last.operation])(last.operation)}: ${length} values at once, where one copy of the key holds one`
+  return { why: withViolationTitle('several', key, why), witness: [last] }
 }
 
-/** Two cas from a value that was there once. A cas without an answer won if somebody read what it wrote. */
-function bothWon({ key, others, initial }: Scene, last: KvOperation): Violation | null {
-  const second = last.step.kind === 'swap' ? last : makerOf(others, needs(last.step))
+/** Explains two successful cas operations from a value that was written once. An indeterminate cas succeeded if its value was read. */
+function explainDoubleCas({ key, others, initial }: ViolationContext, last: KvOperation): KeyViolation | null {
+  const second = last.step.kind === 'swap' ? last : writerOf(others, valueRequiredBy(last.step))
   if (second?.step.kind !== 'swap') return null
   const { from } = second.step
-  const first = others.find((one) => one !== second && !one.open && one.step.kind === 'swap' && one.step.from === from)
-  const makers = others.filter((one) => mayLeave(one, from))
-  if (first === undefined || makers.length + (from === initial ? 1 : 0) !== 1) return null
-  const at = clockOf([first.operation, last.operation])
+  const first = others.find(
+    (candidate) => candidate !== second && !candidate.open && candidate.step.kind === 'swap' && candidate.step.from === from,
+  )
+  const writers = others.filter((candidate) => mayWrite(candidate, from))
+  if (first === undefined || writers.length + (from === initial ? 1 : 0) !== 1) return null
+  const at = operationTimeFormatter([first.operation, last.operation])
   const pair = [first, second].sort((a, b) => a.begin - b.begin)
-  const named = pair.map((one) => {
-    const proof = one === second && second !== last ? `as ${found(last)} at ${at(last.operation)}` : at(one.operation)
-    return `${deed(one.operation)} (${proof})`
+  const named = pair.map((candidate) => {
+    const proof = candidate === second && second !== last ? `as ${describeResult(last)} at ${at(last.operation)}` : at(candidate.operation)
+    return `${describeOperation(candidate.operation)} (${proof})`
   })
-  const once = from === null ? ', but only the first can have found no value' : ` from ${showValue(from)}, which was written only once`
+  const once =
+    from === null ? ', but only the first can have found no value' : ` from ${formatHistoryValue(from)}, which was written only once`
   const why = `${named.join(' and ')} both succeeded${once}`
-  return { why: titled('won', key, why), witness: [...makers, ...pair, last] }
+  return { why: withViolationTitle('won', key, why), witness: [...writers, ...pair, last] }
 }
 
-/** Who put it there. Of several, one without an answer need not have succeeded. */
-function makerOf(others: readonly KvOperation[], value: Value | undefined): KvOperation | undefined {
-  const makers = value === undefined ? [] : others.filter((one) => changes(one) && leaves(one.step) === value)
-  return makers.length === 1 ? makers[0] : makers.find(({ open }) => !open)
+/** Returns the only writer of `value`. If there are several, returns an acknowledged one. */
+function writerOf(others: readonly KvOperation[], value: RegisterValue | undefined): KvOperation | undefined {
+  const writers = value === undefined ? [] : others.filter((candidate) => isMutation(candidate) && valueAfter(candidate.step) === value)
+  return writers.length === 1 ? writers[0] : writers.find(({ open }) => !open)
 }
 
-/** Somebody may have put it there, or it was there at first. */
-function mayHaveBeen({ others, initial }: Scene, value: Value | undefined): boolean {
-  return value === undefined || value === initial || others.some((one) => mayLeave(one, value))
+/** Whether `value` is the initial value or may have been written. */
+function mayHaveHeld({ others, initial }: ViolationContext, value: RegisterValue | undefined): boolean {
+  return value === undefined || value === initial || others.some((candidate) => mayWrite(candidate, value))
 }
 
-/** A value that nobody had written: never, only later, or in vain. */
-function fromNowhere({ key, all }: Scene, last: KvOperation): Violation | null {
-  const value = needs(last.step)
+/** Explains a value that was never written, written only later, or written only by a failed operation. */
+function explainPhantomValue({ key, all }: ViolationContext, last: KvOperation): KeyViolation | null {
+  const value = valueRequiredBy(last.step)
   if (value === undefined || value === null) return null
   const writer = all.find(({ f, outcome, invoke, begin }) => {
     const wrote = f === 'cas' && Array.isArray(invoke.value) ? invoke.value[1] : invoke.value
-    // An add of 5 that was answered 12 has not written 5.
+    // Consider only failed or later operations: an add of 5 that returned 12 did not write 5.
     return f !== 'get' && f !== 'read' && (outcome === 'fail' || begin > last.end) && begin !== last.begin && String(wrote) === value
   })
   if (writer === undefined) {
-    const why = `${found(last)} at ${clockOf([last.operation])(last.operation)}, but nobody ever wrote it`
-    return { why: titled('nobody', key, why), witness: [last] }
+    const why = `${describeResult(last)} at ${operationTimeFormatter([last.operation])(last.operation)}, but nobody ever wrote it`
+    return { why: withViolationTitle('nobody', key, why), witness: [last] }
   }
   const late = writer.begin > last.end
-  const at = clockOf(late ? [last.operation, { ...writer, completion: null }] : [last.operation, writer])
+  const at = operationTimeFormatter(late ? [last.operation, { ...writer, completion: null }] : [last.operation, writer])
   const what = late
     ? `was only asked at ${at({ ...writer, completion: null })}`
     : `had been refused at ${at(writer)}, and nobody else wrote it`
-  const why = `${found(last)} at ${at(last.operation)}, but ${deed(writer)} ${what}`
-  return { why: titled('nobody', key, why), witness: late ? [last] : [last, ...asStep(writer)] }
+  const why = `${describeResult(last)} at ${at(last.operation)}, but ${describeOperation(writer)} ${what}`
+  return { why: withViolationTitle('nobody', key, why), witness: late ? [last] : [last, ...asWitnessOnly(writer)] }
 }
 
-/** The value had been there, and was gone. */
-function stale({ key, others, initial }: Scene, last: KvOperation): Violation | null {
-  const value = needs(last.step)
+/** Explains a read of a value that had already been overwritten. */
+function explainStaleRead({ key, others, initial }: ViolationContext, last: KvOperation): KeyViolation | null {
+  const value = valueRequiredBy(last.step)
   if (value === undefined) return null
-  const replaced = replacedBy(value, last.begin, others, initial)
+  const replaced = findOverwrite(value, last.begin, others, initial)
   if (replaced !== null) {
-    const at = clockOf([replaced.by.operation, last.operation])
-    const why = `${found(last)} at ${at(last.operation)}, but ${replacement(value, replaced)} at ${at(replaced.by.operation)}`
-    return { why: titled('stale', key, why), witness: [...replaced.makers, replaced.by, last] }
+    const at = operationTimeFormatter([replaced.by.operation, last.operation])
+    const why = `${describeResult(last)} at ${at(last.operation)}, but ${describeOverwrite(value, replaced)} at ${at(replaced.by.operation)}`
+    return { why: withViolationTitle('stale', key, why), witness: [...replaced.writers, replaced.by, last] }
   }
-  // The value is that of a cas without an answer: whoever reads it shows that the cas succeeded, and what it had found was gone.
-  const cas = makerOf(others, value)
+  // The value comes from an indeterminate cas. The read proves that the cas succeeded, although its expected value had been overwritten.
+  const cas = writerOf(others, value)
   if (cas?.step.kind !== 'swap' || !cas.open) return null
   const { from } = cas.step
-  const before = replacedBy(
+  const before = findOverwrite(
     from,
     cas.begin,
-    others.filter((one) => one !== cas),
+    others.filter((candidate) => candidate !== cas),
     initial,
   )
   if (before === null) return null
-  const at = clockOf([before.by.operation, last.operation])
+  const at = operationTimeFormatter([before.by.operation, last.operation])
   const why =
-    `${found(last)} at ${at(last.operation)}, so ${deed(cas.operation)} succeeded, but ${replacement(from, before)} at ` +
+    `${describeResult(last)} at ${at(last.operation)}, so ${describeOperation(cas.operation)} succeeded, but ${describeOverwrite(from, before)} at ` +
     `${at(before.by.operation)}, before that cas was asked`
-  return { why: titled('stale', key, why), witness: [...before.makers, before.by, cas, last] }
+  return { why: withViolationTitle('stale', key, why), witness: [...before.writers, before.by, cas, last] }
 }
 
-/** `c2 had already replaced it with Bergen`; `c9 had already read Bergen, which is newer`. */
-function replacement(value: Value, { by }: Replaced): string {
-  const name = actor(by.operation.invoke)
-  const left = leaves(by.step) ?? null
-  if (!changes(by)) return `${found(by).replace(/ (read|found) /, ' had already $1 ')}${left === null ? '' : ', which is newer,'}`
+/** Returns `c2 had already replaced it with Bergen` or `c9 had already read Bergen, which is newer`. */
+function describeOverwrite(value: RegisterValue, { by }: OverwriteEvidence): string {
+  const name = describeClient(by.operation.invoke)
+  const left = valueAfter(by.step) ?? null
+  if (!isMutation(by))
+    return `${describeResult(by).replace(/ (read|found) /, ' had already $1 ')}${left === null ? '' : ', which is newer,'}`
   if (left === null) return `${name} had already deleted it`
-  return value === null ? `${name} had already written ${showValue(left)}` : `${name} had already replaced it with ${showValue(left)}`
+  return value === null
+    ? `${name} had already written ${formatHistoryValue(left)}`
+    : `${name} had already replaced it with ${formatHistoryValue(left)}`
 }
 
-/** Values that many operations make: is the answer right if one of them had not happened, or had happened twice? */
-function counted({ key, others, fits, evidence }: Scene, last: KvOperation): Violation | null {
+/** For add, mul and append: tests whether losing or duplicating one operation would explain the result. */
+function explainLostOrDuplicated({ key, others, isLinearizable, evidence }: ViolationContext, last: KvOperation): KeyViolation | null {
   const steps = [...others, last]
   if (!steps.some(({ step }) => step.kind === 'change')) return null
-  const tried = others.filter((one) => changes(one) && !one.open && one.end < last.end).slice(-MOST_TRIED)
-  const tell = (kind: 'lost' | 'twice', one: KvOperation, what: string): Violation => {
-    const at = clockOf([one.operation, last.operation])
-    const confirmed = one === last ? '' : `, confirmed at ${at(one.operation)},`
-    const why = `${found(last)} at ${at(last.operation)}, as if ${deed(one.operation)}${confirmed} had ${what}`
-    const pair = [...new Set([one, last])]
-    return { why: titled(kind, key, why), witness: fits(pair) ? evidence() : pair }
+  const tried = others.filter((candidate) => isMutation(candidate) && !candidate.open && candidate.end < last.end).slice(-MAX_CANDIDATES)
+  const violation = (kind: 'lost' | 'twice', candidate: KvOperation, what: string): KeyViolation => {
+    const at = operationTimeFormatter([candidate.operation, last.operation])
+    const confirmed = candidate === last ? '' : `, confirmed at ${at(candidate.operation)},`
+    const why = `${describeResult(last)} at ${at(last.operation)}, as if ${describeOperation(candidate.operation)}${confirmed} had ${what}`
+    const pair = [...new Set([candidate, last])]
+    return { why: withViolationTitle(kind, key, why), witness: isLinearizable(pair) ? evidence() : pair }
   }
-  const lost = tried.findLast((one) => fits(steps.filter((other) => other !== one)))
-  if (lost !== undefined) return tell('lost', lost, 'never happened')
-  // First those that are known to have been sent more than once.
-  const mayBe = [last, ...tried.toReversed()].toSorted((a, b) => copiesOf(b.operation) - copiesOf(a.operation))
-  const twice = mayBe.find((one) => one.step.kind === 'change' && fits([...steps, again(one)]))
-  return twice === undefined ? null : tell('twice', twice, 'happened twice')
+  const lost = tried.findLast((candidate) => isLinearizable(steps.filter((other) => other !== candidate)))
+  if (lost !== undefined) return violation('lost', lost, 'never happened')
+  // Try the operations known to have been retransmitted first.
+  const suspects = [last, ...tried.toReversed()].toSorted((a, b) => unsequencedSendsOf(b.operation) - unsequencedSendsOf(a.operation))
+  const twice = suspects.find((candidate) => candidate.step.kind === 'change' && isLinearizable([...steps, asDuplicate(candidate)]))
+  return twice === undefined ? null : violation('twice', twice, 'happened twice')
 }
 
-function again(one: KvOperation): KvOperation {
-  const step = one.step.kind === 'change' ? { ...one.step, result: undefined } : one.step
-  return { ...one, step, open: true, end: Number.POSITIVE_INFINITY }
+function asDuplicate(candidate: KvOperation): KvOperation {
+  const step = candidate.step.kind === 'change' ? { ...candidate.step, result: undefined } : candidate.step
+  return { ...candidate, step, open: true, end: Number.POSITIVE_INFINITY }
 }
 
-/** With the answer that would have been right, if it can be told. */
-function wrong({ key, others, initial, fits, evidence }: Scene, last: KvOperation): Violation {
-  const known = [...new Set([initial, ...others.flatMap((one) => leaves(one.step) ?? [])])].slice(-MOST_TRIED)
-  const right = known.flatMap((value) => answeredAfter(last.step, value)).find((step) => fits([...others, { ...last, step }]))
-  const at = clockOf([last.operation])(last.operation)
+/** The fallback explanation. It names the correct result if one can be found. */
+function explainWrongResult({ key, others, initial, isLinearizable, evidence }: ViolationContext, last: KvOperation): KeyViolation {
+  const plausible = [...new Set([initial, ...others.flatMap((candidate) => valueAfter(candidate.step) ?? [])])].slice(-MAX_CANDIDATES)
+  const correct = plausible
+    .flatMap((value) => stepWithResultFor(last.step, value))
+    .find((step) => isLinearizable([...others, { ...last, step }]))
+  const at = operationTimeFormatter([last.operation])(last.operation)
   const what =
-    right === undefined ? 'no order of the operations before it allows that' : `${valueWords(leaves(right) ?? null)} would have been right`
-  return { why: titled('wrong', key, `${found(last)} at ${at}, but ${what}`), witness: [...new Set([...evidence(), last])] }
+    correct === undefined
+      ? 'no order of the operations before it allows that'
+      : `${describeRegisterValue(valueAfter(correct) ?? null)} would have been right`
+  return {
+    why: withViolationTitle('wrong', key, `${describeResult(last)} at ${at}, but ${what}`),
+    witness: [...new Set([...evidence(), last])],
+  }
 }
 
-/** The same step, answered as it would be where the key holds this value. */
-function answeredAfter(step: Step, value: Value): Step[] {
+/** Returns the step with the result that it would have if the key held `value`. */
+function stepWithResultFor(step: RegisterStep, value: RegisterValue): RegisterStep[] {
   if (step.kind === 'see') return [{ kind: 'see', value }]
   if (step.kind !== 'change') return []
-  const values = new Values()
-  const made = values.compile({ ...step, result: undefined })(values.intern(value))
-  return made === IMPOSSIBLE ? [] : [{ ...step, result: values.valueOf(made) }]
+  const values = new ValueTable()
+  const next = values.compile({ ...step, result: undefined })(values.intern(value))
+  return next === IMPOSSIBLE ? [] : [{ ...step, result: values.valueOf(next) }]
 }

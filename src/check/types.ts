@@ -1,68 +1,71 @@
+/** The interface of a history checker, and its verdict. */
 import type { FaultEvent, HistoryEvent } from '../history/types.ts'
 import type { StoreName } from '../modes/led/stores/operations.ts'
 
-/** One that modes share, or the name of one that only one mode has. */
-export type AskedStore = StoreName | (string & {})
+/** The name of a store: one that modes share, or a mode-specific one. */
+export type CheckedStore = StoreName | (string & {})
 
-/** What a check may know of the run beside its history. */
-export interface Scene {
-  /** When it judges, on the clock of the history: what is under way may still be answered. */
+/** Facts about the run that are not in its history. */
+export interface CheckContext {
+  /** The time of the check, on the history's clock. Pending operations may still complete. */
   readonly atNs: number
-  /** Those of the mode, in force at the end. */
+  /** The mode's settings at the time of the check. */
   readonly settings: Readonly<Record<string, string>>
-  /** Since the rules of the links stood as they do, milliseconds since the run began; and how long datagrams between nodes were under way since. */
+  /** `sinceMs` is the run time of the last change to the link rules. `samplesMs` holds the node-to-node delays measured since. */
   readonly delays: { readonly sinceMs: number; readonly samplesMs: readonly number[] }
 }
 
-/** `unknown` is never a pass: the check ran out of time or memory, or the history was too thin to say. */
+/** A checker's result. `unknown` is never a pass: the check ran out of time or memory, or the history had too little evidence. */
 export interface Verdict {
   readonly verdict: 'valid' | 'invalid' | 'unknown'
-  /** One sentence: why it cannot be, or why it cannot be said. For valid: what was checked. */
+  /** One sentence: the violation, the reason for `unknown`, or what was checked. */
   readonly why: string
-  /** The smallest set of history lines found that shows the violation, in time order; empty unless invalid. */
+  /** The smallest set of events found that shows the violation, in time order. Empty unless invalid. */
   readonly witness: readonly HistoryEvent[]
-  /** Invalid only because a read missed what was acknowledged: where copies are apart, one that it did not reach may still have it. */
+  /** Set if the only violation is a read that missed an acknowledged write, which an unreachable replica may still hold. */
   readonly missed?: true
-  /** How many operations were judged, and how many of them have an unknown outcome. */
+  /** Number of operations checked. `open` counts the indeterminate ones among them. */
   readonly operations: number
   readonly open: number
-  /** The key that decided, for checks that judge each key alone. */
+  /** The key that decided the verdict, for checkers that work per key. */
   readonly key?: string
-  /** How the history was read where it could be read otherwise, a sentence each. */
+  /** Assumptions made in interpreting an ambiguous history, one sentence each. */
   readonly notes?: readonly string[]
-  /** What was measured, as a table for people: the same number of cells in every row. */
+  /** A table of measurements for display. All rows have the same number of cells. */
   readonly rows?: readonly (readonly string[])[]
 }
 
 export interface CheckLimits {
-  /** Stop and answer `unknown` after this long. Milliseconds. */
+  /** The check returns `unknown` after this time. */
   readonly timeMs: number
-  /** Stop and answer `unknown` when the search holds more configurations than this. */
+  /** The check returns `unknown` when the search holds more configurations than this. */
   readonly configurations: number
 }
 
 /**
- * Where the histories of a model have their values.
- * - `register`: what is written and read, and both halves of a cas.
- * - `siblings`: the same, but any read may answer a list of concurrent values.
- * - `set`: what is added, and the elements of a read.
- * - `queue`: what goes in and comes out.
- * - `fixed`: the model prescribes the form, such as numbers, and compares no other values.
+ * Which parts of a model's events hold comparable values.
+ * - `register`: written and read values, and both arguments of a cas.
+ * - `siblings`: the same, but any read may return a list of concurrent values.
+ * - `set`: added elements, and the elements of a read.
+ * - `queue`: enqueued and dequeued elements.
+ * - `fixed`: none, because the model prescribes the type, such as numbers.
  */
-export type ValueShape = 'register' | 'siblings' | 'set' | 'queue' | 'fixed'
+export type ValueLayout = 'register' | 'siblings' | 'set' | 'queue' | 'fixed'
 
 export interface Checker {
   readonly name: string
-  /** One line for help. */
   readonly help: string
-  /** The store of the lab that it judges. Where others were asked and not this one, it is left out. */
-  readonly of?: AskedStore
-  /** What should be read once more before it judges: every key that was written, or those that nobody has read since; every queue, or every thing in a store that only one mode has. */
+  /** The store that this checker applies to. The checker is skipped if a history uses only other stores. */
+  readonly of?: CheckedStore
+  /**
+   * The final reads to perform before checking: of every written key, of keys not read since their last write, of every queue, or of every
+   * object in a mode-specific store.
+   */
   readonly wantsReads?: 'every-key' | 'unread-keys' | 'every-queue' | 'every-thing'
-  /** Where a history file has values that it compares; `fixed` if left out. */
-  readonly values?: ValueShape
-  /** It judges by what the network did, too: `scene` is there. */
+  /** The location of comparable values in a history file. Defaults to `fixed`. */
+  readonly values?: ValueLayout
+  /** Set if `check` needs its `context` argument. */
   readonly wantsScene?: true
-  /** `faults`: what was done to the cluster, for checks that tell times by it. */
-  check(history: readonly HistoryEvent[], limits: CheckLimits, faults?: readonly FaultEvent[], scene?: Scene): Verdict
+  /** `faults` holds the injected faults, for checkers that report by phase. */
+  check(history: readonly HistoryEvent[], limits: CheckLimits, faults?: readonly FaultEvent[], context?: CheckContext): Verdict
 }

@@ -1,32 +1,32 @@
-import { compareDecimals, compute } from '../machine/decimal.ts'
-import type { Step, Value } from './kv-steps.ts'
+import { compareDecimals, computeDecimal } from '../machine/decimal.ts'
+import type { RegisterStep, RegisterValue } from './kv-steps.ts'
 
-/** The step cannot take effect on this value. */
+/** The result of a step that cannot apply to the current value. */
 export const IMPOSSIBLE = -1
 
-/** Values as small integers, so that a search compares and stores numbers. */
-export class Values {
-  readonly #numbers = new Map<Value, number>()
-  readonly #values: Value[] = []
+/** Interns register values as small integers, which the search can compare and store cheaply. */
+export class ValueTable {
+  readonly #ids = new Map<RegisterValue, number>()
+  readonly #values: RegisterValue[] = []
 
-  intern(value: Value): number {
-    let number = this.#numbers.get(value)
-    if (number === undefined) {
-      number = this.#values.length
-      this.#numbers.set(value, number)
+  intern(value: RegisterValue): number {
+    let id = this.#ids.get(value)
+    if (id === undefined) {
+      id = this.#values.length
+      this.#ids.set(value, id)
       this.#values.push(value)
     }
-    return number
+    return id
   }
 
-  valueOf(number: number): Value {
-    const value = this.#values[number]
-    if (value === undefined) throw new RangeError(`no value has number ${number}`)
+  valueOf(id: number): RegisterValue {
+    const value = this.#values[id]
+    if (value === undefined) throw new RangeError(`no value has number ${id}`)
     return value
   }
 
-  /** What the step makes of a value: a function from value number to value number, or IMPOSSIBLE. */
-  compile(step: Step): (state: number) => number {
+  /** Compiles a step to a transition function on interned values. The function returns IMPOSSIBLE where the step cannot apply. */
+  compile(step: RegisterStep): (state: number) => number {
     switch (step.kind) {
       case 'see': {
         const wanted = this.intern(step.value)
@@ -50,7 +50,7 @@ export class Values {
         return (state) => {
           let next = memo.get(state)
           if (next === undefined) {
-            const value = change(step, this.valueOf(state))
+            const value = applyUpdate(step, this.valueOf(state))
             next = value === undefined ? IMPOSSIBLE : this.intern(value)
             memo.set(state, next)
           }
@@ -64,15 +64,18 @@ export class Values {
   }
 }
 
-/** add and mul start from 0 where there is nothing, append from ''. Undefined: refused, or not what was answered. */
-function change(step: Step & { readonly kind: 'change' }, held: Value): string | undefined {
+/**
+ * Returns the new value, or undefined if the update fails or contradicts its recorded result. An absent value is 0 for add and mul, and ''
+ * for append.
+ */
+function applyUpdate(step: RegisterStep & { readonly kind: 'change' }, current: RegisterValue): string | undefined {
   if (step.by === 'append') {
-    const made = (held ?? '') + step.operand
-    return step.result === undefined || step.result === made ? made : undefined
+    const updated = (current ?? '') + step.operand
+    return step.result === undefined || step.result === updated ? updated : undefined
   }
-  const made = compute(held ?? '0', step.by, step.operand)
-  if (made === null) return undefined
-  if (step.result === undefined) return made
-  // The store's own spelling of the number is what later reads will show.
-  return step.result !== null && compareDecimals(made, step.result) === 0 ? step.result : undefined
+  const updated = computeDecimal(current ?? '0', step.by, step.operand)
+  if (updated === null) return undefined
+  if (step.result === undefined) return updated
+  // Keep the store's formatting of the number, because later reads return that text.
+  return step.result !== null && compareDecimals(updated, step.result) === 0 ? step.result : undefined
 }

@@ -1,18 +1,18 @@
 /**
- * Probabilistically bounded staleness (Bailis et al., VLDB 2012): how likely a read sees the newest write, from four delays of
- * messages between coordinator and replica: W the write there, A its acknowledgement, R the read's question, S its answer.
+ * The WARS model of Probabilistically Bounded Staleness (Bailis et al., VLDB 2012). It predicts read freshness from four delays between
+ * coordinator and replica: the write (W), its acknowledgement (A), the read request (R) and its response (S).
  */
 import { assert } from '../machine/assert.ts'
 import type { Random } from '../machine/random.ts'
 
-/** One delay, drawn anew each time. Milliseconds. */
-export type Delay = (random: Random) => number
+/** Draws one message delay, in milliseconds. */
+export type DelayDistribution = (random: Random) => number
 
-export interface Wars {
-  readonly w: Delay
-  readonly a: Delay
-  readonly r: Delay
-  readonly s: Delay
+export interface WarsDelays {
+  readonly w: DelayDistribution
+  readonly a: DelayDistribution
+  readonly r: DelayDistribution
+  readonly s: DelayDistribution
 }
 
 export interface WarsQuorum {
@@ -20,38 +20,41 @@ export interface WarsQuorum {
   readonly r: number
   readonly w: number
   /**
-   * Where the coordinators sit. `outside`: at none of the replicas, as in the paper; `same`: write and read at one and the same
-   * replica; `different`: each at a replica of its own. A replica reaches itself at once.
+   * The coordinators' location. `outside`: on no replica, as in the paper. `same`: both on one replica. `different`: on two different
+   * replicas. A replica's messages to itself take no time.
    */
   readonly coordinators?: 'outside' | 'same' | 'different'
 }
 
-export interface Prediction {
-  /** How likely a read is fresh that starts so long after the write was acknowledged. */
+export interface FreshnessPrediction {
+  /** Returns the probability that a read is fresh if it starts `tMs` after the write's acknowledgement. */
   fresh(tMs: number): number
-  /** After how long a read is fresh with this probability. Milliseconds; Infinity if it never is. */
-  tFor(probability: number): number
+  /** Returns the milliseconds after which a read is fresh with this probability; Infinity if never. */
+  timeForProbability(probability: number): number
 }
 
-/** Delays as they were measured, each as likely as the others. */
-export function measured(samplesMs: readonly number[]): Delay {
+/** Returns a distribution that draws uniformly from measured delays. */
+export function empiricalDelay(samplesMs: readonly number[]): DelayDistribution {
   assert(samplesMs.length > 0, 'a delay is drawn from what was measured')
   return (random) => random.pick(samplesMs)
 }
 
-/** Monte Carlo: so many writes, each with a read after it. */
-export function predict(wars: Wars, quorum: WarsQuorum, trials: number, random: Random): Prediction {
+/** Estimates freshness by Monte Carlo simulation of `trials` pairs of a write and a read. */
+export function predictFreshness(wars: WarsDelays, quorum: WarsQuorum, trials: number, random: Random): FreshnessPrediction {
   const { n, r, w } = quorum
   assert(r >= 1 && r <= n && w >= 1 && w <= n, `R=${r} and W=${w} are of N=${n}`)
-  const freshFrom = Float64Array.from({ length: trials }, () => freshAfter(wars, quorum, random)).sort()
+  const freshFrom = Float64Array.from({ length: trials }, () => sampleVisibilityMs(wars, quorum, random)).sort()
   return {
     fresh: (tMs) => countUpTo(freshFrom, tMs) / trials,
-    tFor: (probability) => Math.max(0, freshFrom[Math.max(0, Math.ceil(probability * trials) - 1)] ?? Number.POSITIVE_INFINITY),
+    timeForProbability: (probability) =>
+      Math.max(0, freshFrom[Math.max(0, Math.ceil(probability * trials) - 1)] ?? Number.POSITIVE_INFINITY),
   }
 }
 
-/** How long after its acknowledgement a write is seen by one read: 0 or less for a read at once. */
-function freshAfter({ w, a, r, s }: Wars, quorum: WarsQuorum, random: Random): number {
+/**
+ * Runs one trial. Returns how long after the write's acknowledgement the read must start to see it; at most 0 if an immediate read does.
+ */
+function sampleVisibilityMs({ w, a, r, s }: WarsDelays, quorum: WarsQuorum, random: Random): number {
   const { n, coordinators = 'outside' } = quorum
   const writesAt = coordinators === 'outside' ? -1 : 0
   const readsAt = coordinators === 'outside' ? -1 : coordinators === 'same' ? 0 : 1 % n
@@ -81,12 +84,12 @@ function countUpTo(sorted: Float64Array, limit: number): number {
   return low
 }
 
-/** How likely a read misses the last k versions, if writes stay where W acknowledgements left them: (C(N-W,R)/C(N,R))^k. */
-export function misses({ n, r, w }: WarsQuorum, k: number): number {
-  return (choose(n - w, r) / choose(n, r)) ** k
+/** Returns the probability that a read misses the last k versions, if each reached only W replicas: (C(N-W,R)/C(N,R))^k. */
+export function kStalenessProbability({ n, r, w }: WarsQuorum, k: number): number {
+  return (binomial(n - w, r) / binomial(n, r)) ** k
 }
 
-function choose(from: number, count: number): number {
+function binomial(from: number, count: number): number {
   let ways = 1
   for (let i = 0; i < count; i++) ways = (ways * Math.max(0, from - i)) / (i + 1)
   return ways

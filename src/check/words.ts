@@ -1,49 +1,47 @@
-import { CANONICAL } from '../history/file/values.ts'
-import type { Operation } from '../history/operations.ts'
+/** Formats values, times and counts for the checkers' explanations, and collects the events of a witness. */
+import { CANONICAL_MARKER } from '../history/file/values.ts'
+import type { HistoryOperation } from '../history/operations.ts'
 import { processLabel } from '../history/process-label.ts'
 import type { HistoryEvent } from '../history/types.ts'
 import type { KvOperation } from './kv-steps.ts'
 
-const SHOWN = 40
-/** Structures often begin alike, and differ late. */
-const SHOWN_OF_STRUCTURE = 120
+const MAX_TEXT_CHARS = 40
+/** Structured values get a higher limit, because they often share a long prefix. */
+const MAX_STRUCTURE_CHARS = 120
 
-/** A value as an answer shows it: `none` for absence, quoted where it holds a space or nothing, cut where it is long. */
-export function showValue(value: unknown): string {
+/** Formats a value: `none` if absent, quoted if it is empty or has spaces, and truncated if long. */
+export function formatHistoryValue(value: unknown): string {
   if (value === null || value === undefined) return 'none'
-  if (typeof value === 'string' && value.startsWith(CANONICAL))
-    return value.length > SHOWN_OF_STRUCTURE + 1 ? `${value.slice(1, SHOWN_OF_STRUCTURE + 1)}…` : value.slice(1)
+  if (typeof value === 'string' && value.startsWith(CANONICAL_MARKER))
+    return value.length > MAX_STRUCTURE_CHARS + 1 ? `${value.slice(1, MAX_STRUCTURE_CHARS + 1)}…` : value.slice(1)
   const text = typeof value === 'string' ? value : JSON.stringify(value)
-  const cut = text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text
-  return cut === '' || /[\s"]/.test(cut) ? JSON.stringify(cut) : cut
+  const truncated = text.length > MAX_TEXT_CHARS ? `${text.slice(0, MAX_TEXT_CHARS)}…` : text
+  return truncated === '' || /[\s"]/.test(truncated) ? JSON.stringify(truncated) : truncated
 }
 
-/** As an answer shows them: `eggs | milk`. */
-export function showSiblings(values: readonly unknown[]): string {
-  return values.map(showValue).join(' | ')
+export function formatSiblingValues(values: readonly unknown[]): string {
+  return values.map(formatHistoryValue).join(' | ')
 }
 
-/** Of a read: siblings as an answer shows them, one value as it is. */
-export function showAnswer(value: unknown): string {
-  return Array.isArray(value) ? showSiblings(value) : showValue(value)
+export function formatReadResult(value: unknown): string {
+  return Array.isArray(value) ? formatSiblingValues(value) : formatHistoryValue(value)
 }
 
-/** Nanoseconds of the run as seconds: `1.204s`. */
-export function showTime(timeNs: number): string {
+/** Formats nanoseconds as seconds: `1.204s`. */
+export function formatHistoryTime(timeNs: number): string {
   return `${(timeNs / 1e9).toFixed(3)}s`
 }
 
-export function who(event: HistoryEvent): string {
+export function clientNameOf(event: HistoryEvent): string {
   return event.client ?? processLabel(event.process)
 }
 
-/** The history lines of these operations, each once, in the order they happened. */
-export function linesOf(operations: readonly KvOperation[]): HistoryEvent[] {
-  return linesInOrder(operations.map(({ operation }) => operation))
+export function eventsOfSteps(operations: readonly KvOperation[]): HistoryEvent[] {
+  return eventsOfOperations(operations.map(({ operation }) => operation))
 }
 
-/** The same for operations whose step nobody asked for. */
-export function linesInOrder(operations: readonly Operation[]): HistoryEvent[] {
+/** Returns the invocations and completions of these operations, without duplicates and in history order. */
+export function eventsOfOperations(operations: readonly HistoryOperation[]): HistoryEvent[] {
   const lines: { readonly at: number; readonly event: HistoryEvent }[] = []
   for (const operation of new Set(operations)) {
     lines.push({ at: operation.begin, event: operation.invoke })
@@ -52,33 +50,32 @@ export function linesInOrder(operations: readonly Operation[]): HistoryEvent[] {
   return lines.sort((a, b) => a.at - b.at || a.event.time - b.event.time).map(({ event }) => event)
 }
 
-/** Of an operation whose step nobody asked for: `c1's put of Oslo`, `c3's get`. */
-export function nameOfOperation({ f, invoke }: Operation): string {
+/** Names an operation: `c1's put of Oslo`, `c3's get`. */
+export function nameOfOperation({ f, invoke }: HistoryOperation): string {
   const { value } = invoke
-  const wrote = f === 'del' || value === null || value === undefined ? '' : ` of ${showValue(value)}`
-  return `${who(invoke)}'s ${f}${wrote}`
+  const wrote = f === 'del' || value === null || value === undefined ? '' : ` of ${formatHistoryValue(value)}`
+  return `${clientNameOf(invoke)}'s ${f}${wrote}`
 }
 
-/** `1 key`, `3 keys`; `many` where an s does not do. */
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`
+export function plural(count: number, singular: string, pluralForm = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : pluralForm}`
 }
 
-/** `3 of 812 (0.4 %)`. */
-export function shareOf(part: number, whole: number): string {
-  return `${part} of ${whole} (${percent(part, whole)})`
+/** Returns text such as `3 of 812 (0.4 %)`. */
+export function formatCountAndPercent(part: number, whole: number): string {
+  return `${part} of ${whole} (${formatPercentOf(part, whole)})`
 }
 
-/** `71 %`, `0.4 %`; and `99.9 %` is not all. */
-export function percent(part: number, whole: number): string {
+/** Returns text such as `71 %` or `0.4 %`. A value below 100 % is never rounded up to it. */
+export function formatPercentOf(part: number, whole: number): string {
   const share = whole === 0 ? 0 : (100 * part) / whole
   if (share > 99 && share < 100) return `${Math.floor(share * 10) / 10} %`
   return `${share === 0 || share >= 10 ? Math.round(share) : Number(share.toPrecision(1))} %`
 }
 
-/** `x, y and 3 more were never read after the last acknowledged write`. */
-export function neverRead(keys: readonly string[]): string {
-  const shown = keys.slice(0, 5).map(showValue).join(', ')
+/** Returns text such as `x, y were never read after the last acknowledged write`. */
+export function describeUnreadKeys(keys: readonly string[]): string {
+  const shown = keys.slice(0, 5).map(formatHistoryValue).join(', ')
   const more = keys.length > 5 ? ` and ${keys.length - 5} more` : ''
   return `${shown}${more} ${keys.length === 1 ? 'was' : 'were'} never read after the last acknowledged write`
 }

@@ -1,34 +1,34 @@
-/** A checker in a thread of its own, on the history's file: a long history must not hold up whoever asked. */
+/** Worker thread that runs a checker on a history file, so that a long check does not block the lab. */
 import { on } from 'node:events'
 import { parentPort } from 'node:worker_threads'
 import { loadHistory } from '../history/read.ts'
 import { assert } from '../machine/assert.ts'
 import { checkers } from './registry.ts'
-import type { CheckLimits, Scene, Verdict } from './types.ts'
+import type { CheckContext, CheckLimits, Verdict } from './types.ts'
 
 export interface CheckRequest {
-  /** history.jsonl */
+  /** The path of history.jsonl. */
   readonly path: string
-  /** Of a history that grows: so many bytes of it, one at least. All if left out. */
+  /** Number of bytes to read from a file that is still growing, at least 1. Defaults to the whole file. */
   readonly bytes?: number
   readonly checker: string
   readonly limits: CheckLimits
-  readonly scene?: Scene
+  readonly scene?: CheckContext
 }
 
-/** For each request: that the thread has begun with it, then the verdict. */
-export type CheckWord = 'begun' | Verdict
+/** The worker replies to each request with `begun`, and then with the verdict. */
+export type CheckWorkerMessage = 'begun' | Verdict
 
 assert(parentPort !== null, 'the check worker runs in a thread')
 const port = parentPort
-const say = (word: CheckWord): void => port.postMessage(word)
+const post = (message: CheckWorkerMessage): void => port.postMessage(message)
 
-// One request at a time. What throws ends the thread, and whoever asked hears why.
+// Handle requests one at a time. An exception ends the thread and reaches the parent as an error event.
 for await (const [request] of on(port, 'message')) {
   const { path, bytes, checker: name, limits, scene } = request as CheckRequest
   const checker = checkers.get(name)
   assert(checker !== undefined, `a check for an unknown checker ${name}`)
-  say('begun')
+  post('begun')
   const { events, faults } = await loadHistory(path, bytes)
-  say(checker.check(events, limits, faults, scene))
+  post(checker.check(events, limits, faults, scene))
 }

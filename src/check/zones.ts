@@ -1,77 +1,84 @@
-import { type Cluster, clusterOf, join, tookEffect, type UniqueWrites, uniqueWrites, withEvidence } from './clusters.ts'
-import type { KvOperation, Value } from './kv-steps.ts'
+import {
+  addObservation,
+  createWriteCluster,
+  effectiveWrites,
+  findUniqueWrites,
+  type UniqueWrites,
+  type WriteCluster,
+  withEvidence,
+} from './clusters.ts'
+import type { KvOperation, RegisterValue } from './kv-steps.ts'
 
-/** Operations that cannot be in one order. */
-type Clash = readonly KvOperation[]
+type ZoneWitness = readonly KvOperation[]
 
-/** Clusters that cas operations bind to each other, in the order of the chain; without cas, one cluster. */
-interface Block {
-  /** Where the first answer stands, and where the last question. */
-  readonly first: Cluster
-  readonly last: Cluster
+/** Clusters linked by cas operations. Without cas, a chain is a single cluster. */
+interface CasChain {
+  /** The cluster with the chain's earliest completion. `last` has its latest invocation. */
+  readonly first: WriteCluster
+  readonly last: WriteCluster
 }
 
 /**
- * The test of Gibbons and Korach (1997, section 4) for one key whose values are all different: group each write with its
- * readers; one group must come before another if one of its answers came before one of the other's questions; the history is
- * linearizable unless two groups must each come first. A cas binds two groups into one block. Near-linear whatever the
- * concurrency and however many outcomes are unknown.
+ * The zone test of Gibbons and Korach (1997, section 4), for a key whose written values are unique. Each write forms a cluster with its
+ * reads, and cas operations link clusters into chains. A chain precedes another if one of its completions precedes one of the other's
+ * invocations; the history is linearizable unless two chains precede each other. The cost is near-linear, regardless of concurrency and
+ * indeterminate operations.
  *
- * Answers at most a handful of operations that cannot be in one order. Undefined: not of this kind, so that `search` must decide. Null: no violation.
+ * Returns a small witness, null if the history is linearizable, or undefined if the test does not apply.
  */
-export function zones(operations: readonly KvOperation[], initial: Value): Clash | null | undefined {
-  const unique = uniqueWrites(operations, initial)
+export function checkZones(operations: readonly KvOperation[], initial: RegisterValue): ZoneWitness | null | undefined {
+  const unique = findUniqueWrites(operations, initial)
   if (unique === null) return undefined
-  const clusters = new Map<Value, Cluster>([[initial, clusterOf(initial, null)]])
-  const clash = judge(clusters, unique)
-  return clash === null ? null : withEvidence(clusters, clash)
+  const clusters = new Map<RegisterValue, WriteCluster>([[initial, createWriteCluster(initial, null)]])
+  const conflict = findViolation(clusters, unique)
+  return conflict === null ? null : withEvidence(clusters, conflict)
 }
 
-function judge(clusters: Map<Value, Cluster>, unique: UniqueWrites): Clash | null {
-  const clash = fill(clusters, unique) ?? link(clusters)
-  if (clash !== null) return clash
-  const blocks: Block[] = unique.deletes.map((writer) => {
-    const alone = clusterOf(null, writer)
+function findViolation(clusters: Map<RegisterValue, WriteCluster>, unique: UniqueWrites): ZoneWitness | null {
+  const conflict = buildClusters(clusters, unique) ?? linkCasChains(clusters)
+  if (conflict !== null) return conflict
+  const blocks: CasChain[] = unique.deletes.map((writer) => {
+    const alone = createWriteCluster(null, writer)
     return { first: alone, last: alone }
   })
   let linked = 0
   for (const root of clusters.values()) {
     if (root.previous !== null) continue
-    const walked = walk(root)
+    const walked = walkChain(root)
     if (!('block' in walked)) return walked
     linked += walked.size
     blocks.push(walked.block)
   }
-  if (linked < clusters.size) return cycle(clusters)
-  return conflict(blocks)
+  if (linked < clusters.size) return casCycleWitness(clusters)
+  return findZoneConflict(blocks)
 }
 
-function fill(clusters: Map<Value, Cluster>, unique: UniqueWrites): Clash | null {
-  for (const writer of tookEffect(unique)) {
+function buildClusters(clusters: Map<RegisterValue, WriteCluster>, unique: UniqueWrites): ZoneWitness | null {
+  for (const writer of effectiveWrites(unique)) {
     const { step } = writer
     const value = step.kind === 'write' ? step.value : step.kind === 'swap' ? step.to : null
-    clusters.set(value, clusterOf(value, writer))
+    clusters.set(value, createWriteCluster(value, writer))
   }
   for (const observation of unique.observations) {
     if (observation.step.kind !== 'see') continue
     const cluster = clusters.get(observation.step.value)
-    // Nobody ever wrote it, or only later.
+    // The value was never written, or written only after the read.
     if (cluster === undefined) return [observation]
     const { writer } = cluster
     if (writer !== null && observation.end < writer.begin) return [observation, writer]
-    join(cluster, observation)
+    addObservation(cluster, observation)
   }
   return null
 }
 
-/** Ties each cas to the cluster it started from. */
-function link(clusters: Map<Value, Cluster>): Clash | null {
+/** Links each cas to the cluster of its expected value. */
+function linkCasChains(clusters: Map<RegisterValue, WriteCluster>): ZoneWitness | null {
   for (const cluster of clusters.values()) {
     const { writer } = cluster
     if (writer?.step.kind !== 'swap') continue
     const from = clusters.get(writer.step.from)
     if (from === undefined) return [writer]
-    // Two of them succeeded from a value that was written once.
+    // Two cas operations succeeded from a value that was written once.
     if (from.next?.writer != null) return [...(from.writer === null ? [] : [from.writer]), from.next.writer, writer]
     from.next = cluster
     cluster.previous = from
@@ -79,13 +86,13 @@ function link(clusters: Map<Value, Cluster>): Clash | null {
   return null
 }
 
-/** Inside a chain, no later value may have been there before an earlier one was still to come. */
-function walk(root: Cluster): { readonly block: Block; readonly size: number } | Clash {
+/** Checks that real-time order within a chain agrees with the order of its cas operations. */
+function walkChain(root: WriteCluster): { readonly block: CasChain; readonly size: number } | ZoneWitness {
   let first = root
   let last = root
   let size = 1
   for (let cluster = root.next; cluster !== null; cluster = cluster.next) {
-    if (cluster.firstEnd < last.lastBegin) return outOfChain(last, cluster)
+    if (cluster.firstEnd < last.lastBegin) return chainOrderWitness(last, cluster)
     if (cluster.firstEnd < first.firstEnd) first = cluster
     if (cluster.lastBegin > last.lastBegin) last = cluster
     size += 1
@@ -93,18 +100,18 @@ function walk(root: Cluster): { readonly block: Block; readonly size: number } |
   return { block: { first, last }, size }
 }
 
-function outOfChain(earlier: Cluster, later: Cluster): Clash {
+function chainOrderWitness(earlier: WriteCluster, later: WriteCluster): ZoneWitness {
   const { lastBegun } = earlier
   const { firstEnded } = later
   if (lastBegun === null || firstEnded === null) throw new RangeError('a chain cannot contradict what was there before it')
   return [...chainBetween(earlier, later), lastBegun, firstEnded]
 }
 
-/** Each needs another of them to have happened before it. */
-function cycle(clusters: ReadonlyMap<Value, Cluster>): Clash {
-  const rooted = new Set<Cluster>()
+/** Returns cas operations that depend on each other in a cycle. */
+function casCycleWitness(clusters: ReadonlyMap<RegisterValue, WriteCluster>): ZoneWitness {
+  const rooted = new Set<WriteCluster>()
   for (const root of clusters.values()) {
-    if (root.previous === null) for (let at: Cluster | null = root; at !== null; at = at.next) rooted.add(at)
+    if (root.previous === null) for (let at: WriteCluster | null = root; at !== null; at = at.next) rooted.add(at)
   }
   const witness: KvOperation[] = []
   const start = [...clusters.values()].find((cluster) => !rooted.has(cluster))
@@ -113,23 +120,23 @@ function cycle(clusters: ReadonlyMap<Value, Cluster>): Clash {
   return witness
 }
 
-/** Two blocks that must each come first: the answers of both came before questions of the other. */
-function conflict(blocks: readonly Block[]): Clash | null {
+/** Finds two chains that precede each other: overlapping forward zones, or a backward zone inside a forward zone. */
+function findZoneConflict(blocks: readonly CasChain[]): ZoneWitness | null {
   const forward = blocks.filter(isForward).sort((a, b) => firstEnd(a) - firstEnd(b))
   for (const [at, zone] of forward.entries()) {
     const next = forward[at + 1]
-    if (next !== undefined && firstEnd(next) < lastBegin(zone)) return clash(zone, next)
+    if (next !== undefined && firstEnd(next) < lastBegin(zone)) return conflict(zone, next)
   }
   for (const block of blocks) {
     if (isForward(block)) continue
     const zone = lastBefore(forward, lastBegin(block))
-    if (zone !== undefined && firstEnd(block) < lastBegin(zone)) return clash(zone, block)
+    if (zone !== undefined && firstEnd(block) < lastBegin(zone)) return conflict(zone, block)
   }
   return null
 }
 
-/** The last forward zone that starts before this position; they are disjoint and in order. */
-function lastBefore(forward: readonly Block[], position: number): Block | undefined {
+/** Returns the last forward zone that starts before `position`. The zones must be disjoint and sorted. */
+function lastBefore(forward: readonly CasChain[], position: number): CasChain | undefined {
   let low = 0
   let high = forward.length
   while (low < high) {
@@ -141,38 +148,38 @@ function lastBefore(forward: readonly Block[], position: number): Block | undefi
   return forward[low - 1]
 }
 
-function firstEnd(block: Block): number {
+function firstEnd(block: CasChain): number {
   return block.first.firstEnd
 }
 
-function lastBegin(block: Block): number {
+function lastBegin(block: CasChain): number {
   return block.last.lastBegin
 }
 
-function isForward(block: Block): boolean {
+function isForward(block: CasChain): boolean {
   return firstEnd(block) < lastBegin(block)
 }
 
-function clash(a: Block, b: Block): Clash {
+function conflict(a: CasChain, b: CasChain): ZoneWitness {
   const [old, fresh] = b.first.firstEnded !== null && (a.first.firstEnded === null || lastBegin(a) > lastBegin(b)) ? [a, b] : [b, a]
   const late = old.last.lastBegun
   const proof = fresh.first.firstEnded
-  const question = fresh.last.lastBegun
-  if (late === null || proof === null || question === null) throw new RangeError('what was there before the history cannot come late')
-  const answered = old.first.firstEnded
+  const lastInvoked = fresh.last.lastBegun
+  if (late === null || proof === null || lastInvoked === null) throw new RangeError('what was there before the history cannot come late')
+  const firstCompleted = old.first.firstEnded
   const operations = [...chainBetween(old.first, old.last), ...chainBetween(fresh.first, fresh.last), late, proof]
-  return answered === null ? operations : [...operations, answered, question]
+  return firstCompleted === null ? operations : [...operations, firstCompleted, lastInvoked]
 }
 
-/** The writers that tie two clusters of one chain to each other, and the writer of the earlier. */
-function chainBetween(a: Cluster, b: Cluster): KvOperation[] {
+/** Returns the writes along a chain between two clusters, including both ends. */
+function chainBetween(a: WriteCluster, b: WriteCluster): KvOperation[] {
   const [start, end] = precedes(a, b) ? [a, b] : [b, a]
   const writers: KvOperation[] = []
-  for (let at: Cluster | null = start; at !== null; at = at === end ? null : at.next) if (at.writer !== null) writers.push(at.writer)
+  for (let at: WriteCluster | null = start; at !== null; at = at === end ? null : at.next) if (at.writer !== null) writers.push(at.writer)
   return writers
 }
 
-function precedes(a: Cluster, b: Cluster): boolean {
-  for (let at: Cluster | null = a; at !== null; at = at.next) if (at === b) return true
+function precedes(a: WriteCluster, b: WriteCluster): boolean {
+  for (let at: WriteCluster | null = a; at !== null; at = at.next) if (at === b) return true
   return false
 }

@@ -1,11 +1,11 @@
-/** The rooms of this build. Each import is a literal, so that the bundler gives it a chunk of its own. */
+/** Implements `CliModules` with dynamic imports. Each import path is a literal, so that the bundler puts it in a chunk of its own. */
 
 import { UsageError } from '../lab/usage-error.ts'
-import { byNumber, isNode } from '../machine/ids.ts'
-import type { Rooms } from './rooms.ts'
-import { unknownWord } from './suggest.ts'
+import { compareIds, isNode } from '../machine/ids.ts'
+import type { CliModules } from './rooms.ts'
+import { unknownWordMessage } from './suggest.ts'
 
-export const builtRooms: Partial<Rooms> = {
+export const lazyModules: Partial<CliModules> = {
   modes: async () => [...(await import('../modes/registry.ts')).modes.values()],
   openLab: async ({ mode, nodes, seed, settings, baseDir, resume }) => {
     const { openLabFor } = await import('../lab/open.ts')
@@ -19,8 +19,8 @@ export const builtRooms: Partial<Rooms> = {
     })
   },
   earlierCluster: async (run, baseDir) => {
-    const { mode, members } = await (await import('../lab/resume/recorded-run.ts')).recordedRun(baseDir, run)
-    return { mode, servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(byNumber) }
+    const { mode, members } = await (await import('../lab/resume/recorded-run.ts')).loadRecordedRun(baseDir, run)
+    return { mode, servers: [...members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds) }
   },
   runLabs: async (request, report, signal) => (await import('../lab/suites/run-labs.ts')).runLabs(request, report, signal),
   listLabs: async (request) => {
@@ -39,18 +39,24 @@ export const builtRooms: Partial<Rooms> = {
   indexPage: async (run, pages) => (await import('../report/page/index-page.ts')).indexPage(run, pages),
   markLabs: async (...all) => (await import('../lab/marking/mark-labs.ts')).markLabs(...all),
   blankLab: async (key) => {
-    const [{ readKey }, { blankOf }] = await Promise.all([import('../lab/marking/key.ts'), import('../lab/marking/blank.ts')])
+    const [{ readAnswerKey: readKey }, { makeHandout: blankOf }] = await Promise.all([
+      import('../lab/marking/key.ts'),
+      import('../lab/marking/blank.ts'),
+    ])
     return blankOf(readKey(key).source.text)
   },
-  models: async () => [...(await import('../check/models.ts')).models.keys()],
+  models: async () => [...(await import('../check/models.ts')).historyFileModels.keys()],
   checkHistory: async (history, model) => {
-    const [{ checkInChild }, { findHistory }] = await Promise.all([import('../check/in-child.ts'), import('../report/find-history.ts')])
+    const [{ checkInSubprocess: checkInChild }, { findHistory }] = await Promise.all([
+      import('../check/in-child.ts'),
+      import('../report/find-history.ts'),
+    ])
     return checkInChild(typeof history === 'string' ? findHistory(process.cwd(), history) : history, model)
   },
   simulate: async ({ mode: name, bug, jobs, ...request }, print, onReport) => {
     const [{ findMode, modes }, { runSimCommand }] = await Promise.all([import('../modes/registry.ts'), import('../sim/command.ts')])
     const mode = findMode(name)
-    if (mode === null) throw new UsageError(unknownWord('mode', name, [...modes.keys()]))
+    if (mode === null) throw new UsageError(unknownWordMessage('mode', name, [...modes.keys()]))
     return runSimCommand({
       ...request,
       mode,
@@ -60,6 +66,6 @@ export const builtRooms: Partial<Rooms> = {
       ...(onReport === undefined ? {} : { onReport }),
     })
   },
-  playTranscript: async (file, print) => (await import('../sim/transcript/show-played.ts')).showPlayed(file, print),
+  playTranscript: async (file, print) => (await import('../sim/transcript/show-played.ts')).runTranscriptCommand(file, print),
   bench: async (names, print) => (await import('../bench/bench.ts')).runBench(names, print),
 }

@@ -1,4 +1,4 @@
-/** The world a command sees: streams, environment, rooms. Tests bring their own. */
+/** The environment that CLI commands run in (streams, variables, lazily loaded modules), and helpers for output and interrupts. */
 
 import type { Readable } from 'node:stream'
 import type { ReadStream, WriteStream } from 'node:tty'
@@ -6,101 +6,98 @@ import { EnvironmentFailure } from '../host/failure.ts'
 import { printable } from '../lab/execute/text-width.ts'
 import { exit } from '../report/outcome.ts'
 import { withoutWorkflowCommands } from '../report/workflow-commands.ts'
-import { fitCommands } from '../ui/command-lines.ts'
-import type { Rooms } from './rooms.ts'
+import { wrapShellCommands } from '../ui/command-lines.ts'
+import type { CliModules } from './rooms.ts'
 import type { StopSignal } from './signals.ts'
 
-export interface Output {
+export interface TextOutput {
   write(text: string): unknown
 }
 
-export interface Context {
+export interface CliContext {
   readonly stdin: Readable
-  readonly stdout: Output
-  readonly stderr: Output
-  /** In GitHub Actions: the two streams without their guard, for our own workflow commands. Absent elsewhere. */
-  readonly workflow?: Pick<Context, 'stdout' | 'stderr'>
+  readonly stdout: TextOutput
+  readonly stderr: TextOutput
+  /** The unfiltered streams, for emitting our own workflow commands. Present only in GitHub Actions. */
+  readonly workflow?: Pick<CliContext, 'stdout' | 'stderr'>
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Both ends, when both are a terminal that can do more than print. */
+  /** Standard input and output, if both are a TTY and `TERM` is not `dumb`. */
   readonly terminal: { readonly input: ReadStream; readonly output: WriteStream } | null
-  /** Standard error, where it is a terminal that can rewrite a line. */
+  /** Standard error, if it is a terminal that can redraw a line. */
   readonly errorTerminal?: { readonly columns: number } | undefined
-  readonly rooms: Partial<Rooms>
-  /** Somebody types the input and reads the errors, with the terminal echoing between them. Absent: nobody. */
-  readonly attended?: boolean
-  /** Aborted when standard output has no reader any more. */
-  readonly deaf: AbortSignal
-  /** Calls back at each ctrl-c until the answer is called. */
+  readonly modules: Partial<CliModules>
+  /** Whether standard input and standard error are both a TTY. */
+  readonly isInteractive?: boolean
+  /** Aborted when the reader of standard output has gone away. */
+  readonly stdoutClosed: AbortSignal
+  /** Calls `listener` on each ctrl-c. Returns a function that unsubscribes. */
   onInterrupt(listener: () => void): () => void
-  /** The same, and at each SIGTERM and SIGHUP: for work whose results are kept. */
+  /** Like `onInterrupt`, but also for SIGTERM and SIGHUP. Used by work that saves its results before exiting. */
   onStop(listener: (signal: StopSignal) => void): () => void
-  /** For ctrl-c twice, when nothing else will do. */
   exit(code: number): void
 }
 
-export function room<Name extends keyof Rooms>(context: Context, name: Name): Rooms[Name] {
-  const found = context.rooms[name]
+export function requireModule<Name extends keyof CliModules>(context: CliContext, name: Name): CliModules[Name] {
+  const found = context.modules[name]
   if (found === undefined) throw new EnvironmentFailure(`this build cannot do that: it has no ${name}`)
-  // A Partial's member without undefined is the member; TypeScript does not see it through the index.
-  return found as Rooms[Name]
+  // TypeScript does not narrow a generic indexed access on a Partial, hence the cast.
+  return found as CliModules[Name]
 }
 
-/** Whoever reads with their ears gets one line an event instead of a picture that changes. */
-export function wantsLines({ INK_SCREEN_READER }: Context['env']): boolean {
+/** Screen reader users get one line per event instead of a redrawn screen. */
+export function usesScreenReader({ INK_SCREEN_READER }: CliContext['env']): boolean {
   return INK_SCREEN_READER === 'true'
 }
 
-/** In GitHub Actions nothing that a command prints may be read as a workflow command, whoever wrote the text. */
-export function guarded(context: Context): Context {
+/** In GitHub Actions, filters both streams so that no printed text can be interpreted as a workflow command. */
+export function withWorkflowGuard(context: CliContext): CliContext {
   if (context.env.GITHUB_ACTIONS !== 'true') return context
   const { stdout, stderr } = context
-  const guard = (output: Output): Output => ({ write: (text) => output.write(withoutWorkflowCommands(text)) })
+  const guard = (output: TextOutput): TextOutput => ({ write: (text) => output.write(withoutWorkflowCommands(text)) })
   return { ...context, stdout: guard(stdout), stderr: guard(stderr), workflow: { stdout, stderr } }
 }
 
-/** On a terminal, commands to copy are laid out for its width. In a pipe each stays on its line, for scripts. */
-export function fitted({ terminal }: Pick<Context, 'terminal'>, lines: readonly string[]): readonly string[] {
-  return terminal === null ? lines : fitCommands(lines, terminal.output.columns || 80)
+/** Wraps copyable commands to the terminal width. In a pipe each command stays on one line, for scripts. */
+export function fitToTerminal({ terminal }: Pick<CliContext, 'terminal'>, lines: readonly string[]): readonly string[] {
+  return terminal === null ? lines : wrapShellCommands(lines, terminal.output.columns || 80)
 }
 
-/** For people: what a file, a value or an argument brought along never moves their cursor. */
-export function line(output: Output, text: string): void {
+/** Prints a line with control characters escaped, so that untrusted text cannot move the cursor. */
+export function printLine(output: TextOutput, text: string): void {
   output.write(`${printable(text)}\n`)
 }
 
-export function print(output: Output, lines: readonly string[]): void {
-  for (const text of lines) line(output, text)
+export function printLines(output: TextOutput, lines: readonly string[]): void {
+  for (const text of lines) printLine(output, text)
 }
 
-/**
- * Work that has nothing to put in order: ctrl-c ends the waiting with 130, and the end of this process ends the work, its threads and its nodes.
- */
-export async function untilInterrupt(context: Context, work: () => Promise<number>): Promise<number> {
-  let off = (): void => {}
+/** Runs work that needs no cleanup. On ctrl-c this returns 130 at once, and process exit then ends the work's threads and nodes. */
+export async function untilInterrupt(context: CliContext, work: () => Promise<number>): Promise<number> {
+  let unsubscribe = (): void => {}
   const interrupted = new Promise<number>((resolve) => {
-    off = context.onInterrupt(() => {
-      line(context.stderr, 'stopped; what is printed above stands')
+    unsubscribe = context.onInterrupt(() => {
+      printLine(context.stderr, 'stopped; what is printed above stands')
       resolve(exit.interrupted)
     })
   })
   try {
     return await Promise.race([work(), interrupted])
   } finally {
-    off()
+    unsubscribe()
   }
 }
 
-/** An AbortSignal that ctrl-c aborts, and whoever else asks this process to end; a second time leaves at once. */
-export async function interruptible<T>(context: Context, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+/** Runs `work` with a signal that SIGINT, SIGTERM or SIGHUP aborts. A second signal exits immediately. */
+export async function withStopSignal<T>(context: CliContext, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const abort = new AbortController()
-  const off = context.onStop(() => {
+  const unsubscribe = context.onStop(() => {
     if (abort.signal.aborted) context.exit(130)
     abort.abort()
-    line(context.stderr, 'stopping; ctrl-c again leaves at once')
+    printLine(context.stderr, 'stopping; ctrl-c again leaves at once')
   })
   try {
     return await work(abort.signal)
   } finally {
-    off()
+    unsubscribe()
   }
 }

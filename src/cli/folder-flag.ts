@@ -1,4 +1,4 @@
-/** The flag of every command that opens a lab. */
+/** The `--folder` flag, shared by all commands that open a lab. */
 import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
 
@@ -7,16 +7,16 @@ export interface FolderFlag {
 }
 
 export function addFolderFlag(command: Command): void {
-  command.option('--folder <path>', 'where runs are kept, in a folder .splitbrain; here by default', named)
+  command.option('--folder <path>', 'where runs are kept, in a folder .splitbrain; here by default', parseNonEmptyPath)
 }
 
-/** A shell makes an empty word of a variable that nobody set. */
-export function named(path: string): string {
+/** Rejects the empty string, which is what a shell passes for an unset variable. */
+export function parseNonEmptyPath(path: string): string {
   if (path === '') throw new InvalidArgumentError('a folder is wanted.')
   return path
 }
 
-/** As `baseDir` of a request: a whole path, since a lab names it in command lines. */
-export function baseOf({ folder }: FolderFlag): { readonly baseDir?: string } {
+/** Converts the flag to a request's `baseDir`. The path is made absolute because the lab prints it in reproduction commands. */
+export function baseDirOption({ folder }: FolderFlag): { readonly baseDir?: string } {
   return folder === undefined ? {} : { baseDir: resolve(folder) }
 }

@@ -1,117 +1,115 @@
 /**
- * The lab in a pipe: commands from standard input, one a line, each waited for unless it ends in `&`. Answers stand in column 0, events begin with
- * `#`; what is wrong with a line goes to standard error with its number.
+ * Line mode: reads one command per line from standard input and waits for each unless it ends in `&`. Answers start in column 0, events
+ * start with `#`, and errors go to standard error with the line number.
  */
 import { EnvironmentFailure } from '../host/failure.ts'
 import { printable } from '../lab/execute/text-width.ts'
-import { commandWord, JUDGING, leftToHappen } from '../lab/language/which-command.ts'
+import { commandNameOfLine, mayStillHappenSuffix, VERDICT_COMMANDS } from '../lab/language/which-command.ts'
 import type { Answer, LabEvent } from '../lab/types.ts'
-import { exit, exitOfError, strongestExit } from '../report/outcome.ts'
+import { combineExitCodes, exit, exitOfError } from '../report/outcome.ts'
 import type { Scene } from '../stream/scene.ts'
-import { answerText, eventText, isBackground, isEcho } from '../ui/answer-text.ts'
+import { answerText, eventText, isBackgroundCommand, isCommandEcho } from '../ui/answer-text.ts'
 import { isUsageError, type LabPort } from '../ui/lab-port.ts'
-import { summaryOf, tally } from '../ui/prompt-summary.ts'
-import { asksToLeave, TWICE_MS, typedLine } from '../ui/typed.ts'
-import { type Context, fitted, line, print } from './context.ts'
+import { exitSummaryOf, newSessionCounts } from '../ui/prompt-summary.ts'
+import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../ui/typed.ts'
+import { type CliContext, fitToTerminal, printLine, printLines } from './context.ts'
 
-/** More commands than this do not wait at once; the next line waits for one of them. */
+/** Maximum number of concurrent `&` commands. At the limit, the next line waits for one to finish. */
 const MAX_BACKGROUND = 1000
 
-/** The words whose failure makes the whole script fail. */
-const judging: readonly string[] = [...JUDGING, 'always', 'run']
+/** Commands whose failure makes the whole script fail. */
+const ASSERTING_COMMANDS: readonly string[] = [...VERDICT_COMMANDS, 'always', 'run']
 
-/** To whatever ctrl-c stopped. */
+/** The answer shown for a command that ctrl-c interrupted. */
 function stoppedAnswer(line: string): Answer {
-  return { status: 'unknown', code: 'stopped', text: `you stopped waiting${leftToHappen(line)}`, ms: 0 }
+  return { status: 'unknown', code: 'stopped', text: `you stopped waiting${mayStillHappenSuffix(line)}`, ms: 0 }
 }
 
 export interface LineModeOptions {
   readonly lab: LabPort
   readonly lines: AsyncIterable<string>
-  readonly context: Pick<Context, 'stdout' | 'stderr' | 'onInterrupt' | 'onStop' | 'exit' | 'attended' | 'terminal'>
+  readonly context: Pick<CliContext, 'stdout' | 'stderr' | 'onInterrupt' | 'onStop' | 'exit' | 'isInteractive' | 'terminal'>
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
-  /** Aborted when nobody reads the answers any more. */
-  readonly deaf: AbortSignal
+  readonly stdoutClosed: AbortSignal
 }
 
-/** Closes the lab; resolves with the exit code. Two ctrl-c in a row leave with 130, one stops what is running. */
+/** Runs the input, closes the lab and returns the exit code. One ctrl-c stops the current command; two in a row exit with 130. */
 export async function runLineMode(options: LineModeOptions): Promise<number> {
   const { lab, context } = options
-  const script = new Script(options)
-  const offs = [
-    context.onInterrupt(() => script.interrupt()),
+  const session = new LineSession(options)
+  const unsubscribers = [
+    context.onInterrupt(() => session.interrupt()),
     context.onStop((signal) => {
-      if (signal !== 'SIGINT') script.end()
+      if (signal !== 'SIGINT') session.end()
     }),
   ]
-  lab.on('event', (event) => script.event(event))
+  lab.on('event', (event) => session.handleEvent(event))
   try {
     const input = options.lines[Symbol.asyncIterator]()
-    while (!script.over) {
-      const next = await Promise.race([input.next(), script.left])
+    while (!session.isOver) {
+      const next = await Promise.race([input.next(), session.stopped])
       if (next === 'left' || next.done === true) break
-      await Promise.race([script.take(next.value), script.left])
+      await Promise.race([session.handleLine(next.value), session.stopped])
     }
-    await Promise.race([script.settle(), script.left])
+    await Promise.race([session.waitForBackground(), session.stopped])
   } catch (error) {
-    script.broke(error)
+    session.handleError(error)
   }
-  for (const off of offs) off()
+  for (const unsubscribe of unsubscribers) unsubscribe()
   const { scene } = lab
-  await lab.close().catch((error: unknown) => script.broke(error))
-  if (context.attended === true) print(context.stderr, fitted(context, script.summary(scene)))
-  return script.code
+  await lab.close().catch((error: unknown) => session.handleError(error))
+  if (context.isInteractive === true) printLines(context.stderr, fitToTerminal(context, session.summary(scene)))
+  return session.code
 }
 
-class Script {
+class LineSession {
   readonly #options: LineModeOptions
   readonly #background = new Set<Promise<void>>()
-  readonly left: Promise<'left'>
-  readonly #codes: number[] = []
-  readonly #tally = tally(performance.now())
-  #leave: (left: 'left') => void = () => {}
-  #number = 0
+  readonly stopped: Promise<'left'>
+  readonly #exitCodes: number[] = []
+  readonly #tally = newSessionCounts(performance.now())
+  #resolveStopped: (left: 'left') => void = () => {}
+  #lineNumber = 0
   #running: AbortController | null = null
   #armedUntilMs = 0
-  #broken = false
-  over = false
+  #hasReportedError = false
+  isOver = false
 
   constructor(options: LineModeOptions) {
     this.#options = options
-    this.left = new Promise((resolve) => {
-      this.#leave = resolve
+    this.stopped = new Promise((resolve) => {
+      this.#resolveStopped = resolve
     })
-    if (options.deaf.aborted) this.#stop()
-    options.deaf.addEventListener('abort', () => this.#stop(), { once: true })
+    if (options.stdoutClosed.aborted) this.#stop()
+    options.stdoutClosed.addEventListener('abort', () => this.#stop(), { once: true })
   }
 
   get code(): number {
-    return strongestExit(this.#codes)
+    return combineExitCodes(this.#exitCodes)
   }
 
-  async take(typed: string): Promise<void> {
-    this.#number++
-    const text = typedLine(typed)
+  async handleLine(typed: string): Promise<void> {
+    this.#lineNumber++
+    const text = normaliseInputLine(typed)
     if (text === '' || text.startsWith('#')) return
-    if (asksToLeave(text)) {
-      this.over = true
+    if (isQuitCommand(text)) {
+      this.isOver = true
       return
     }
     const local = this.#options.locals.get(text)
     if (local !== undefined) return this.#print(await local())
-    if (!isBackground(text)) return this.#run(text, this.#number)
+    if (!isBackgroundCommand(text)) return this.#run(text, this.#lineNumber)
     if (this.#background.size >= MAX_BACKGROUND) await Promise.race(this.#background)
-    const running: Promise<void> = this.#run(text, this.#number)
+    const running: Promise<void> = this.#run(text, this.#lineNumber)
       .catch((error: unknown) => {
-        this.broke(error)
+        this.handleError(error)
         this.#stop()
       })
       .finally(() => this.#background.delete(running))
     this.#background.add(running)
   }
 
-  /** Waits for everything that was sent off with `&`. */
-  async settle(): Promise<void> {
+  async waitForBackground(): Promise<void> {
     await Promise.all(this.#background)
   }
 
@@ -121,80 +119,80 @@ class Script {
       this.end()
       return
     }
-    this.#armedUntilMs = nowMs + TWICE_MS
+    this.#armedUntilMs = nowMs + DOUBLE_INTERRUPT_MS
     const running = this.#running !== null
     this.#running?.abort()
-    const { stderr, attended } = this.#options.context
+    const { stderr, isInteractive: attended } = this.#options.context
     // The terminal has echoed ^C.
-    if (attended === true) line(stderr, '')
-    line(stderr, running ? 'stopped; ctrl-c again leaves' : 'ctrl-c again leaves')
+    if (attended === true) printLine(stderr, '')
+    printLine(stderr, running ? 'stopped; ctrl-c again leaves' : 'ctrl-c again leaves')
   }
 
-  /** Somebody asked for the end: the lab closes and keeps its result. */
+  /** Ends the session on a stop signal. The lab still closes normally and saves its result. */
   end(): void {
-    this.#codes.push(exit.interrupted)
+    this.#exitCodes.push(exit.interrupted)
     this.#stop()
   }
 
-  /** What a person is told at the end, as after the full screen. */
+  /** The closing summary for an interactive user, the same as after the TUI. */
   summary(scene: Scene): readonly string[] {
-    return summaryOf(this.#options.lab, this.#tally, scene)
+    return exitSummaryOf(this.#options.lab, this.#tally, scene)
   }
 
-  event(event: LabEvent): void {
-    // Every further line would be answered with this.
+  handleEvent(event: LabEvent): void {
+    // Stop after a lab failure, because every later command would fail with the same error.
     if (event.type === 'failure') {
-      this.broke(new EnvironmentFailure(event.text ?? 'the lab broke'))
+      this.handleError(new EnvironmentFailure(event.text ?? 'the lab broke'))
       this.#stop()
       return
     }
     if (event.type === 'fault') this.#tally.faults++
-    if (event.failed === true) this.#codes.push(event.undecided === true ? exit.unknown : exit.failed)
-    const text = isEcho(event) ? null : eventText(event)
+    if (event.failed === true) this.#exitCodes.push(event.undecided === true ? exit.unknown : exit.failed)
+    const text = isCommandEcho(event) ? null : eventText(event)
     if (text !== null) this.#print([text])
   }
 
-  /** Said once: what breaks after it, breaks of it. */
-  broke(error: unknown): void {
-    this.#codes.push(exitOfError(error))
-    if (this.#broken) return
-    this.#broken = true
-    line(this.#options.context.stderr, `splitbrain: ${error instanceof Error ? error.message : String(error)}`)
+  /** Records the exit code. Only the first error is printed, since later ones are its consequences. */
+  handleError(error: unknown): void {
+    this.#exitCodes.push(exitOfError(error))
+    if (this.#hasReportedError) return
+    this.#hasReportedError = true
+    printLine(this.#options.context.stderr, `splitbrain: ${error instanceof Error ? error.message : String(error)}`)
   }
 
   async #run(text: string, number: number): Promise<void> {
     const abort = new AbortController()
-    if (!isBackground(text)) this.#running = abort
+    if (!isBackgroundCommand(text)) this.#running = abort
     try {
       const stopped = new Promise<null>((resolve) => abort.signal.addEventListener('abort', () => resolve(null), { once: true }))
       const answer = await Promise.race([this.#options.lab.do(text, { signal: abort.signal }), stopped])
-      this.#answered(text, answer ?? stoppedAnswer(text))
+      this.#printAnswer(text, answer ?? stoppedAnswer(text))
     } catch (error) {
       if (!isUsageError(error)) throw error
       this.#tally.refused++
-      this.#codes.push(exit.usage)
-      line(this.#options.context.stderr, `line ${number}: ${error.message}`)
+      this.#exitCodes.push(exit.usage)
+      printLine(this.#options.context.stderr, `line ${number}: ${error.message}`)
     } finally {
       if (this.#running === abort) this.#running = null
     }
   }
 
-  #answered(text: string, answer: Answer): void {
+  #printAnswer(text: string, answer: Answer): void {
     this.#tally[answer.status]++
     this.#print(answerText(text, answer).lines)
-    // As a comment, so that whoever reads the answers need not know of it.
+    // The note is printed as a comment, so that scripts that parse answers can ignore it.
     if (answer.note !== undefined) this.#print([`# ${printable(answer.note)}`])
-    if (answer.status === 'ok' || !judging.includes(commandWord(text))) return
-    this.#codes.push(answer.status === 'unknown' ? exit.unknown : exit.failed)
+    if (answer.status === 'ok' || !ASSERTING_COMMANDS.includes(commandNameOfLine(text))) return
+    this.#exitCodes.push(answer.status === 'unknown' ? exit.unknown : exit.failed)
   }
 
   #print(lines: readonly string[]): void {
-    for (const text of lines) line(this.#options.context.stdout, text)
+    for (const text of lines) printLine(this.#options.context.stdout, text)
   }
 
   #stop(): void {
-    this.over = true
+    this.isOver = true
     this.#running?.abort()
-    this.#leave('left')
+    this.#resolveStopped('left')
   }
 }

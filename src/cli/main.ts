@@ -1,4 +1,4 @@
-/** From arguments to an exit code. `launch` is what `bin/splitbrain.js` calls; `main` is the same without the process around it. */
+/** The CLI entry point. `bin/splitbrain.js` calls `launch`, which connects `main` to the real process. */
 
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
@@ -7,48 +7,47 @@ import { printable } from '../lab/execute/text-width.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { packageVersion } from '../package.ts'
 import { exit, exitOfError } from '../report/outcome.ts'
-import { toType } from '../to-type.ts'
-import { builtRooms } from './built-rooms.ts'
-import { type Context, guarded, line } from './context.ts'
-import { plainFlags } from './plain-flags.ts'
+import { commandHint } from '../to-type.ts'
+import { lazyModules } from './built-rooms.ts'
+import { type CliContext, printLine, withWorkflowGuard } from './context.ts'
+import { normaliseDashes } from './plain-flags.ts'
 import { buildProgram, subcommands } from './program.ts'
-import type { EarlierCluster } from './rooms.ts'
+import type { ResumedCluster } from './rooms.ts'
 import { onStopSignal } from './signals.ts'
-import { standardStreams, whenWritten } from './standard-streams.ts'
-import { unknownWord } from './suggest.ts'
-import { takenByNpm } from './taken-by-npm.ts'
+import { standardStreams, whenFlushed } from './standard-streams.ts'
+import { unknownWordMessage } from './suggest.ts'
+import { detectSwallowedFlags } from './taken-by-npm.ts'
 
 /** Never rejects: every error becomes one line on standard error and an exit code. */
-export async function main(argv: readonly string[], world: Context): Promise<number> {
-  const context = guarded(world)
+export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {
+  const context = withWorkflowGuard(baseContext)
   try {
-    return await dispatch(plainFlags(argv), context)
+    return await dispatch(normaliseDashes(argv), context)
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exit.passed : exit.usage
     const message = error instanceof Error ? error.message : String(error)
-    // Several problems stand a line each and name their own place.
-    line(context.stderr, message.includes('\n') ? message : `splitbrain: ${message}`)
-    // One line for people; whoever mends Splitbrain asks for more.
-    if (context.env.SPLITBRAIN_DEBUG !== undefined && error instanceof Error) line(context.stderr, error.stack ?? '')
+    // A multi-line message lists one problem per line, each with its own location, so it gets no prefix.
+    printLine(context.stderr, message.includes('\n') ? message : `splitbrain: ${message}`)
+    if (context.env.SPLITBRAIN_DEBUG !== undefined && error instanceof Error) printLine(context.stderr, error.stack ?? '')
     return exitOfError(error)
   }
 }
 
-async function dispatch(argv: readonly string[], context: Context): Promise<number> {
-  const taken = takenByNpm(argv, context.env)
+async function dispatch(argv: readonly string[], context: CliContext): Promise<number> {
+  const taken = detectSwallowedFlags(argv, context.env)
   if (taken !== null) throw new UsageError(taken)
   const first = argv[0] ?? ''
-  const named = first !== '' && !first.startsWith('-')
-  if (named && !subcommands.includes(first))
-    throw new UsageError(`${unknownWord('command', first, subcommands)}; ${toType('splitbrain --help')} lists them`)
+  const isSubcommand = first !== '' && !first.startsWith('-')
+  if (isSubcommand && !subcommands.includes(first))
+    throw new UsageError(`${unknownWordMessage('command', first, subcommands)}; ${commandHint('splitbrain --help')} lists them`)
   if (first === 'help') return dispatch([...argv.slice(1, 2), '--help'], context)
-  const modes = named || context.rooms.modes === undefined ? [] : await context.rooms.modes()
-  const resumed = named ? null : await resumedCluster(argv, context)
-  const chosen = wordAfter('--mode', argv) ?? resumed?.mode ?? 'raft'
-  const mode = modes.find((one) => one.name === chosen) ?? null
+  const modes = isSubcommand || context.modules.modes === undefined ? [] : await context.modules.modes()
+  const resumed = isSubcommand ? null : await resumedCluster(argv, context)
+  const modeName = flagValue('--mode', argv) ?? resumed?.mode ?? 'raft'
+  const mode = modes.find((one) => one.name === modeName) ?? null
   if (modes.length > 0 && mode === null) {
     const names = modes.map((one) => one.name)
-    throw new UsageError(`${unknownWord('mode', chosen, names)} (${names.join(', ')})`)
+    throw new UsageError(`${unknownWordMessage('mode', modeName, names)} (${names.join(', ')})`)
   }
   let code: number = exit.passed
   const done = (result: number): void => {
@@ -70,15 +69,15 @@ async function dispatch(argv: readonly string[], context: Context): Promise<numb
     })
   }
   program.hook('preAction', (_, command) => {
-    if (command !== program) refuseFlagsBefore(command, program)
-    checkFolder()
+    if (command !== program) rejectFlagsBeforeCommand(command, program)
+    checkWorkingDirectory()
   })
   await program.parseAsync(argv, { from: 'user' })
   return code
 }
 
-/** `--mode dynamo sim` would simulate Raft: a flag in front of a command is the lab's own, and no lab is opened. */
-function refuseFlagsBefore(command: Command, program: Command): void {
+/** Rejects flags placed before a subcommand. They belong to the root command, so `--mode dynamo sim` would silently simulate Raft. */
+function rejectFlagsBeforeCommand(command: Command, program: Command): void {
   const flag = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === 'cli')?.long
   if (flag == null) return
   const taken = command.options.some(({ long }) => long === flag)
@@ -87,8 +86,8 @@ function refuseFlagsBefore(command: Command, program: Command): void {
   )
 }
 
-/** Paths are read and runs are written from here; without it each command would fail in words of its own. */
-function checkFolder(): void {
+/** Fails early with one clear message if the working directory has been deleted. */
+function checkWorkingDirectory(): void {
   try {
     process.cwd()
   } catch (cause) {
@@ -96,47 +95,46 @@ function checkFolder(): void {
   }
 }
 
-/** The mode decides which flags there are, so it is read before the others. Of several the last counts, as with every flag. */
-function wordAfter(flag: string, argv: readonly string[]): string | null {
+/** Reads a flag's value before full parsing, which is needed because the mode determines the other flags. The last occurrence wins. */
+function flagValue(flag: string, argv: readonly string[]): string | null {
   const at = argv.findLastIndex((word) => word === flag || word.startsWith(`${flag}=`))
   if (at < 0) return null
   const word = argv[at] ?? ''
   return word.includes('=') ? word.slice(flag.length + 1) : (argv[at + 1] ?? '')
 }
 
-/** A cluster that goes on has its mode already. */
-async function resumedCluster(argv: readonly string[], context: Context): Promise<EarlierCluster | null> {
-  const run = wordAfter('--resume', argv)
-  if (run === null || run === '' || context.rooms.earlierCluster === undefined) return null
-  return context.rooms.earlierCluster(run, resolve(wordAfter('--folder', argv) ?? '.'))
+/** Looks up the run named by `--resume`, which determines the mode. */
+async function resumedCluster(argv: readonly string[], context: CliContext): Promise<ResumedCluster | null> {
+  const run = flagValue('--resume', argv)
+  if (run === null || run === '' || context.modules.earlierCluster === undefined) return null
+  return context.modules.earlierCluster(run, resolve(flagValue('--folder', argv) ?? '.'))
 }
 
-/** Work goes on without a reader: a pipe that was closed, a terminal that hung up. Any other error is thrown. */
-function readerLeft(error: NodeJS.ErrnoException): void {
+/** Ignores errors from a closed pipe or a hung-up terminal, so that work continues. Rethrows all others. */
+function ignoreClosedReader(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error
 }
 
-/** Runs `main` on this process and ends it when everything is written. */
 export function launch(argv: readonly string[]): void {
   const { stdin, env } = process
   const { stdout, stderr } = standardStreams(process)
-  const deaf = new AbortController()
+  const stdoutClosed = new AbortController()
   stdout.on('error', (error) => {
-    readerLeft(error)
-    deaf.abort()
+    ignoreClosedReader(error)
+    stdoutClosed.abort()
   })
-  process.stderr.on('error', readerLeft)
-  const capable = stdin.isTTY && stdout.isTTY && env.TERM !== 'dumb'
-  const context: Context = {
+  process.stderr.on('error', ignoreClosedReader)
+  const isFullTerminal = stdin.isTTY && stdout.isTTY && env.TERM !== 'dumb'
+  const context: CliContext = {
     stdin,
     stdout,
     stderr,
     env,
-    terminal: capable ? { input: stdin, output: stdout } : null,
+    terminal: isFullTerminal ? { input: stdin, output: stdout } : null,
     errorTerminal: stderr.isTTY && env.TERM !== 'dumb' ? stderr : undefined,
-    rooms: builtRooms,
-    attended: stdin.isTTY === true && stderr.isTTY === true,
-    deaf: deaf.signal,
+    modules: lazyModules,
+    isInteractive: stdin.isTTY === true && stderr.isTTY === true,
+    stdoutClosed: stdoutClosed.signal,
     onInterrupt: (listener) => {
       process.on('SIGINT', listener)
       return () => process.off('SIGINT', listener)
@@ -145,16 +143,16 @@ export function launch(argv: readonly string[]): void {
     exit: (code) => process.exit(code),
   }
   const end = (code: number): void => {
-    const open = [...(deaf.signal.aborted || stdout.destroyed ? [] : [stdout]), ...(stderr.isTTY ? [stderr] : [])]
-    // A terminal that was stopped shows the rest when it goes on. Nobody listens for signals any more: each ends this process at once.
-    whenWritten(open, () => process.exit(code))
+    const open = [...(stdoutClosed.signal.aborted || stdout.destroyed ? [] : [stdout]), ...(stderr.isTTY ? [stderr] : [])]
+    // Wait for the flush, even on a stopped terminal. No signal handlers remain, so any signal still ends the process at once.
+    whenFlushed(open, () => process.exit(code))
   }
   process.on('uncaughtException', (error) => {
     // The prompt has a handler of its own, which closes the lab and restores the terminal first.
     if (process.listenerCount('uncaughtException') > 1) return
-    line(guarded(context).stderr, `splitbrain: ${error.message}`)
+    printLine(withWorkflowGuard(context).stderr, `splitbrain: ${error.message}`)
     process.exit(exitOfError(error))
   })
-  // What could not be written, as to a full disk, is heard a moment later, and decides the exit code.
+  // A write error, such as a full disk, is emitted asynchronously. Wait one turn so that it can set the exit code.
   main(argv, context).then((code) => setImmediate(end, code))
 }

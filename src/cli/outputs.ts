@@ -1,4 +1,4 @@
-/** The files that a command is asked to write. Whether it can is known before the work begins, not after it. */
+/** Writes a command's output files, and checks that they are writable before the work starts. */
 import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { EnvironmentFailure, messageOf } from '../host/failure.ts'
@@ -10,28 +10,28 @@ export function writeOutput(file: string, text: string): void {
 }
 
 /**
- * Throws EnvironmentFailure for the first that cannot be written; `-` is standard output. Leaves no file behind, but the folder it made: a run
- * beside this one may use it by now.
+ * Throws EnvironmentFailure for the first unwritable file; `-` is standard output. Probe files are removed, but created folders stay
+ * because a concurrent run may already use them.
  */
-export function checkOutputs(files: Iterable<string>): void {
+export function checkWritable(files: Iterable<string>): void {
   for (const file of files) {
     try {
-      if (file !== '-') tryOutput(file)
+      if (file !== '-') probeOutput(file)
     } catch (cause) {
       throw new EnvironmentFailure(`${file} cannot be written: ${messageOf(cause)}`, cause)
     }
   }
 }
 
-function tryOutput(file: string): void {
-  const there = statSync(file, { throwIfNoEntry: false })
-  if (there?.isDirectory() === true) throw new Error('it is a folder')
-  if (there !== undefined) {
-    // Not opened: whoever reads a pipe would take that for all there is.
+function probeOutput(file: string): void {
+  const stats = statSync(file, { throwIfNoEntry: false })
+  if (stats?.isDirectory() === true) throw new Error('it is a folder')
+  if (stats !== undefined) {
+    // Do not open the file: the reader of a named pipe would see end-of-file.
     accessSync(file, constants.W_OK)
   } else if (lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true) {
-    // To what is not there yet: writing makes what it points to.
-    tryOutput(resolve(dirname(file), readlinkSync(file)))
+    // Writing to a dangling symlink creates its target, so probe the target.
+    probeOutput(resolve(dirname(file), readlinkSync(file)))
   } else {
     makeFolder(dirname(file))
     closeSync(openSync(file, 'wx'))

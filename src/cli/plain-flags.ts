@@ -1,9 +1,12 @@
-/** Flags as a word processor or a web page shows them: `—check` and `–-check` are `--check`, `–t` is `-t`. Behind `--` everything stays. */
-export function plainFlags(argv: readonly string[]): readonly string[] {
+/**
+ * Repairs flags pasted from a word processor or web page: `—check` and `–-check` become `--check`, and `–t` becomes `-t`. Arguments after
+ * `--` are unchanged.
+ */
+export function normaliseDashes(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--')
-  return argv.map((word, at) => {
-    const [, name, value = ''] = (end >= 0 && at >= end ? null : /^-?[‐-―−][‐-―−-]?([a-zA-Z][a-z-]*)(=.*)?$/s.exec(word)) ?? []
-    if (name === undefined) return word
+  return argv.map((arg, at) => {
+    const [, name, value = ''] = (end >= 0 && at >= end ? null : /^-?[‐-―−][‐-―−-]?([a-zA-Z][a-z-]*)(=.*)?$/s.exec(arg)) ?? []
+    if (name === undefined) return arg
     return `${name.length === 1 ? '-' : '--'}${name}${value}`
   })
 }

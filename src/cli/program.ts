@@ -1,9 +1,9 @@
-/** The command line as commander sees it. Each subcommand is loaded when it is called, so that the lab itself starts quickly. */
+/** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
 import { Command } from 'commander'
-import type { ModeWords } from '../lab/language/context.ts'
-import type { Shard } from '../machine/shard.ts'
+import type { ModeSyntax } from '../lab/language/context.ts'
+import type { CiSlice } from '../machine/shard.ts'
 import type { SimReport } from '../sim/sim-report.ts'
-import { typedHere } from '../to-type.ts'
+import { invocationNote } from '../to-type.ts'
 import type { JoinFlags } from './commands/join.ts'
 import { addLabFlags, openLabCommand } from './commands/lab.ts'
 import { addMarkFlags } from './commands/mark-flags.ts'
@@ -11,10 +11,10 @@ import { addPlayFlags } from './commands/play-flags.ts'
 import { addReplayFlags } from './commands/replay-flags.ts'
 import { addRunFlags } from './commands/run-flags.ts'
 import { addTopFlags } from './commands/top-flags.ts'
-import { type Context, line, room, untilInterrupt } from './context.ts'
-import { jobCount, seedRange, shard } from './numbers.ts'
-import { checkOutputs, writeOutput } from './outputs.ts'
-import type { EarlierCluster } from './rooms.ts'
+import { type CliContext, printLine, requireModule, untilInterrupt } from './context.ts'
+import { parseCiSliceFlag, parseJobCount, parseSeedRangeFlag } from './numbers.ts'
+import { checkWritable, writeOutput } from './outputs.ts'
+import type { ResumedCluster } from './rooms.ts'
 
 const ROOT_HELP = `splitbrain: a real cluster on this machine, a network you can break, and checkers that say whether the store kept its promise
 
@@ -75,36 +75,35 @@ export const subcommands: readonly string[] = [
   'help',
 ]
 
-export interface ProgramParts {
-  readonly context: Context
+export interface ProgramOptions {
+  readonly context: CliContext
   readonly version: string
-  readonly modes: readonly ModeWords[]
-  readonly mode: ModeWords | null
-  /** What `--resume` names. */
-  readonly resumed?: EarlierCluster | null
+  readonly modes: readonly ModeSyntax[]
+  readonly mode: ModeSyntax | null
+  readonly resumed?: ResumedCluster | null
   /** Called with the exit code of the command that ran. */
   done(code: number): void
 }
 
-export function buildProgram(parts: ProgramParts): Command {
+export function buildProgram(parts: ProgramOptions): Command {
   const { context, done } = parts
   const program = new Command('splitbrain').version(parts.version).enablePositionalOptions().helpCommand(false)
   addLabFlags(program, parts.modes, parts.mode)
   const fullHelp = program.createHelp()
   program.option('--help-flags', 'every flag of the lab')
   program.configureHelp({ formatHelp: (command, helper) => (command.parent === null ? ROOT_HELP : fullHelp.formatHelp(command, helper)) })
-  program.addHelpText('afterAll', typedHere())
+  program.addHelpText('afterAll', invocationNote())
   program.action(async () => {
     if (program.opts().helpFlags !== true) return done(await openLabCommand(context, program, parts.mode, parts.resumed ?? null))
     context.stdout.write(fullHelp.formatHelp(program, fullHelp))
     done(0)
   })
-  addRunning(program, parts)
-  addProving(program, parts)
+  addLabCommands(program, parts)
+  addVerificationCommands(program, parts)
   return program
 }
 
-function addRunning(program: Command, { context, done }: ProgramParts): void {
+function addLabCommands(program: Command, { context, done }: ProgramOptions): void {
   const run = program.command('run').description('run labs without a terminal')
   addRunFlags(run)
   run.action(async (paths: readonly string[]) => done(await (await import('./commands/run.ts')).runCommand(context, paths, run.opts())))
@@ -171,14 +170,14 @@ interface SimFlags {
   readonly mutants?: true
   readonly coverage?: true
   readonly transcript?: string
-  readonly shard?: Shard
+  readonly shard?: CiSlice
   readonly json?: string
 }
 
-/** As many as a variant may take until it is caught. */
+/** The seed budget within which every known-bad variant must be caught. */
 const MUTANT_SEEDS = '1..1000'
 
-function addProving(program: Command, { context, done }: ProgramParts): void {
+function addVerificationCommands(program: Command, { context, done }: ProgramOptions): void {
   program
     .command('check')
     .description('judge a recorded history')
@@ -192,10 +191,10 @@ function addProving(program: Command, { context, done }: ProgramParts): void {
     .command('sim')
     .description('many nodes in virtual time under one seed, with invariants')
     .option('--mode <name>', 'the protocol', 'raft')
-    .option('--seeds <A..B>', 'first and last seed, or one', seedRange)
+    .option('--seeds <A..B>', 'first and last seed, or one', parseSeedRangeFlag)
     .option('--bug <name>', 'a known-bad variant', 'none')
-    .option('--jobs <count>', 'worker threads; all cores by default', jobCount)
-    .option('--shard <part/of>', 'only this part of the seeds, such as 2/5, for one of several machines', shard)
+    .option('--jobs <count>', 'worker threads; all cores by default', parseJobCount)
+    .option('--shard <part/of>', 'only this part of the seeds, such as 2/5, for one of several machines', parseCiSliceFlag)
     .option('--json <file>', 'what the seeds came to, for splitbrain join')
     .option('--coverage', "count the mode's rare situations, and exit 1 if one never occurred")
     .option('--trace', 'every row of a single seed')
@@ -203,9 +202,9 @@ function addProving(program: Command, { context, done }: ProgramParts): void {
     .option('--transcript <file>', 'play a text file of commands, and say where it tells something else than what happens')
     .option('--mutants', `run every known-bad variant until a rule catches it (seeds ${MUTANT_SEEDS} by default)`)
   sim.action(async ({ mode, bug, jobs, transcript, ...flags }: SimFlags) => {
-    const print = (text: string): void => line(context.stdout, text)
+    const print = (text: string): void => printLine(context.stdout, text)
     if (transcript !== undefined) {
-      done(await room(context, 'playTranscript')(transcript, print))
+      done(await requireModule(context, 'playTranscript')(transcript, print))
       return
     }
     const seeds = flags.seeds ?? (flags.mutants ? MUTANT_SEEDS : sim.error("error: required option '--seeds <A..B>' not specified"))
@@ -214,19 +213,19 @@ function addProving(program: Command, { context, done }: ProgramParts): void {
       sim.error('error: --json tells of a range of seeds, and of nothing else')
     if (coverage && (trace || minimise || mutants))
       sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --mutants')
-    const part = flags.shard === undefined ? {} : { shard: flags.shard }
-    const request = { mode, seeds, bug, jobs: jobs ?? null, trace, minimise, mutants, coverage, ...part }
+    const slice = flags.shard === undefined ? {} : { shard: flags.shard }
+    const request = { mode, seeds, bug, jobs: jobs ?? null, trace, minimise, mutants, coverage, ...slice }
     const { json } = flags
-    if (json !== undefined) checkOutputs([json])
-    const keep = json === undefined ? undefined : (report: SimReport) => writeOutput(json, `${JSON.stringify(report, null, 2)}\n`)
-    done(await untilInterrupt(context, () => room(context, 'simulate')(request, print, keep)))
+    if (json !== undefined) checkWritable([json])
+    const writeJson = json === undefined ? undefined : (report: SimReport) => writeOutput(json, `${JSON.stringify(report, null, 2)}\n`)
+    done(await untilInterrupt(context, () => requireModule(context, 'simulate')(request, print, writeJson)))
   })
   program
     .command('bench')
     .description('measure: start, failover, shim, floor, raft, dynamo, sharded, jobs, nodes, screen')
     .argument('[names...]')
     .action(async (names: readonly string[]) => {
-      const print = (text: string): void => line(context.stdout, text)
-      done(await untilInterrupt(context, () => room(context, 'bench')(names, print)))
+      const print = (text: string): void => printLine(context.stdout, text)
+      done(await untilInterrupt(context, () => requireModule(context, 'bench')(names, print)))
     })
 }

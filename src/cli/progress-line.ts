@@ -1,52 +1,50 @@
-/**
- * One line that tells how far long work is, for whoever watches it on a terminal: rewritten in place, out of the way of everything that is
- * printed, and gone in the end. What is printed stays as it is without it.
- */
+/** A progress line on standard error for terminal users. It is redrawn in place, erased around other output, and removed at the end. */
 import { ellipsize, printable } from '../lab/execute/text-width.ts'
-import { type Context, type Output, wantsLines } from './context.ts'
+import { type CliContext, type TextOutput, usesScreenReader } from './context.ts'
 
-const EVERY_MS = 1000
+const REDRAW_MS = 1000
 const ERASE = '\r\x1b[2K'
 
-/** Earlier nobody can say: the first ones may be short. */
-const LEAST_DONE = 3
+/** An estimate from fewer finished items is unreliable, since the first ones may be short. */
+const MIN_DONE_FOR_ESTIMATE = 3
 
-/** `, about 4 min left`, if the others take as long as those that are done; empty where nobody can say. */
-export function timeLeft(ms: number, done: number, of: number | null): string {
-  if (of === null || done < LEAST_DONE || done >= of) return ''
-  const minutes = Math.round(((ms / done) * (of - done)) / 60_000)
+/** Returns text such as `, about 4 min left`, extrapolated from the finished items, or an empty string if there is no estimate. */
+export function formatTimeLeft(ms: number, done: number, total: number | null): string {
+  if (total === null || done < MIN_DONE_FOR_ESTIMATE || done >= total) return ''
+  const minutes = Math.round(((ms / done) * (total - done)) / 60_000)
   return minutes === 0 ? ', less than a minute left' : `, about ${minutes} min left`
 }
 
 export class ProgressLine {
-  /** The same world, whose outputs know of the line. */
-  readonly context: Context
-  readonly #terminal: Context['errorTerminal']
-  readonly #stderr: Output
+  /** A copy of the context whose output streams erase and redraw the progress line. */
+  readonly context: CliContext
+  readonly #terminal: CliContext['errorTerminal']
+  readonly #stderr: TextOutput
   readonly #startedMs = performance.now()
   readonly #running: string[] = []
   #done = 0
-  #of: number | null = null
+  #total: number | null = null
   #timer: NodeJS.Timeout | null = null
 
-  /** `data`: standard output is for a program, and so nobody is told anything but results. */
-  constructor(context: Context, data: boolean) {
+  /** The line is disabled when `stdoutIsData` is set, in CI, and for screen readers. */
+  constructor(context: CliContext, stdoutIsData: boolean) {
     const { env, stdout, stderr, errorTerminal } = context
     this.#stderr = stderr
-    this.#terminal = data || (env.CI ?? '') !== '' || wantsLines(env) ? undefined : errorTerminal
-    this.context = this.#terminal === undefined ? context : { ...context, stdout: this.#above(stdout), stderr: this.#above(stderr) }
+    this.#terminal = stdoutIsData || (env.CI ?? '') !== '' || usesScreenReader(env) ? undefined : errorTerminal
+    this.context =
+      this.#terminal === undefined ? context : { ...context, stdout: this.#wrapOutput(stdout), stderr: this.#wrapOutput(stderr) }
   }
 
-  /** `of`: how many there are in all; null: nobody knows. */
-  begin(name: string, of: number | null): void {
+  /** `total` is the overall number of items, or null if unknown. */
+  begin(name: string, total: number | null): void {
     this.#running.push(name)
-    this.#of = of
+    this.#total = total
     if (this.#terminal === undefined) return
-    this.#timer ??= setInterval(() => this.#draw(), EVERY_MS).unref()
+    this.#timer ??= setInterval(() => this.#draw(), REDRAW_MS).unref()
     this.#draw()
   }
 
-  /** The next one begins at once, or the work ends. */
+  /** Does not redraw, because `begin` or `end` follows immediately. */
   done(name: string): void {
     const at = this.#running.indexOf(name)
     if (at >= 0) this.#running.splice(at, 1)
@@ -60,7 +58,7 @@ export class ProgressLine {
     this.#stderr.write(ERASE)
   }
 
-  #above(output: Output): Output {
+  #wrapOutput(output: TextOutput): TextOutput {
     return {
       write: (text) => {
         if (this.#timer !== null) this.#stderr.write(ERASE)
@@ -76,10 +74,10 @@ export class ProgressLine {
     const ms = performance.now() - this.#startedMs
     const seconds = Math.floor(ms / 1000)
     const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
-    const counted = this.#of === null ? `${this.#done} done` : `${this.#done} of ${this.#of} done`
-    // A line that wraps could not be erased; what counts comes first, since names may be long.
+    const counted = this.#total === null ? `${this.#done} done` : `${this.#done} of ${this.#total} done`
+    // Truncate, because a wrapped line cannot be erased. The counts come first, since names may be long.
     const text = ellipsize(
-      printable(`${counted}, ${time}${timeLeft(ms, this.#done, this.#of)}  ${name}${more}`),
+      printable(`${counted}, ${time}${formatTimeLeft(ms, this.#done, this.#total)}  ${name}${more}`),
       Math.max(1, (this.#terminal?.columns ?? 80) - 1),
     )
     this.#stderr.write(`${ERASE}${text}`)

@@ -1,40 +1,40 @@
 /**
- * What the command line calls in the rooms below, each loaded when a command first needs it, so that `splitbrain` starts as fast as its
- * smallest part. Tests bring their own.
+ * The interface through which the CLI calls the rest of the program. Each module is loaded on first use to keep start-up fast, and tests
+ * substitute fakes.
  */
 
 import type { Readable } from 'node:stream'
 import type { Verdict } from '../check/types.ts'
-import type { ModeWords } from '../lab/language/context.ts'
+import type { ModeSyntax } from '../lab/language/context.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from '../lab/marking/mark-labs.ts'
 import type { RunLabsRequest } from '../lab/suites/run-labs.ts'
-import type { Shard } from '../machine/shard.ts'
+import type { CiSlice } from '../machine/shard.ts'
 import type { SuitePage } from '../report/page/index-page.ts'
 import type { RunEvent, RunResult } from '../report/result.ts'
 import type { SimReport } from '../sim/sim-report.ts'
 import type { LabPort } from '../ui/lab-port.ts'
 
-export interface OpenRequest {
+export interface OpenLabRequest {
   readonly mode: string
-  /** Null: the mode's own number. */
+  /** Null selects the mode's default. */
   readonly nodes: number | null
-  /** Null: a new one. */
+  /** Null selects a random seed. */
   readonly seed: string | null
-  /** As typed, `bug` and `preset` among them; the lab refuses a bad value as a usage error. */
+  /** Unparsed setting values, including `bug` and `preset`. The lab rejects a bad value with a usage error. */
   readonly settings: Readonly<Record<string, string>>
-  /** Where `.splitbrain` is made; here if left out. */
+  /** The parent folder of `.splitbrain`. Defaults to the working directory. */
   readonly baseDir?: string
-  /** The run whose cluster goes on, as a person names it. */
+  /** The run to resume, as the user typed it. */
   readonly resume?: string
 }
 
-/** What a cluster that goes on is, before it does. */
-export interface EarlierCluster {
+/** The mode and nodes of a recorded cluster, read before it is resumed. */
+export interface ResumedCluster {
   readonly mode: string
   readonly servers: readonly string[]
 }
 
-export type RunRequest = RunLabsRequest
+export type RunCommandRequest = RunLabsRequest
 
 export interface SimRequest {
   readonly mode: string
@@ -46,13 +46,13 @@ export interface SimRequest {
   readonly jobs: number | null
   /** Print every row of a single seed. */
   readonly trace: boolean
-  /** Make a failing seed small. */
+  /** Shrink a failing seed. */
   readonly minimise: boolean
   /** Run every known-bad variant. */
   readonly mutants: boolean
   readonly coverage: boolean
-  /** Only this part of the seeds, or of the variants. */
-  readonly shard?: Shard
+  /** Run only this CI slice of the seeds or variants. */
+  readonly shard?: CiSlice
 }
 
 export interface LabInfo {
@@ -64,39 +64,35 @@ export interface LabInfo {
   readonly steps: number
 }
 
-export interface Rooms {
-  modes(): Promise<readonly ModeWords[]>
-  openLab(request: OpenRequest): Promise<LabPort>
-  /** Of the run that `--resume` names; below `baseDir` runs are kept. A usage error says why it cannot go on. */
-  earlierCluster(run: string, baseDir: string): Promise<EarlierCluster>
-  /** All files parse before any starts; a bad one is a usage error with file and line. */
-  runLabs(request: RunRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
-  /** Parses only, as `runLabs` would. */
-  listLabs(request: Pick<RunRequest, 'paths' | 'stdin' | 'tags' | 'note'>): Promise<readonly LabInfo[]>
-  /** The folder of a run that a person names; `latest` is one. A usage error says what there is. */
+export interface CliModules {
+  modes(): Promise<readonly ModeSyntax[]>
+  openLab(request: OpenLabRequest): Promise<LabPort>
+  /** Describes the run named by `--resume`, looking below `baseDir`. Throws UsageError if it cannot be resumed. */
+  earlierCluster(run: string, baseDir: string): Promise<ResumedCluster>
+  /** All files are parsed before any lab starts. A parse error is a UsageError with file and line. */
+  runLabs(request: RunCommandRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>
+  /** Parses the labs that `runLabs` would run, without running them. */
+  listLabs(request: Pick<RunCommandRequest, 'paths' | 'stdin' | 'tags' | 'note'>): Promise<readonly LabInfo[]>
+  /** Resolves a run name, or `latest`, to its folder. Throws a UsageError that lists the available runs. */
   findRun(run: string): Promise<string>
-  /** Answers its size in bytes. */
+  /** Returns the size of the page in bytes. */
   writePage(folder: string, file: string): Promise<number>
   indexPage(run: RunResult, pages: readonly SuitePage[]): Promise<string>
-  /** A bad key, or a path that leads nowhere, is a usage error before anything starts; a bad solution is a row of the result. */
+  /** A bad key or a missing path is a UsageError before anything starts. A bad submission becomes a row of the result. */
   markLabs(
     request: MarkRequest,
     report: (event: StudentMarked) => void,
     signal: AbortSignal,
-    begins?: (student: string, of: number) => void,
+    onStart?: (student: string, of: number) => void,
   ): Promise<MarkResult>
-  /** The text of the handout that goes with a key. */
   blankLab(key: string): Promise<string>
-  /** The names that `check --model` knows. */
+  /** The names that `check --model` accepts. */
   models(): Promise<readonly string[]>
-  /**
-   * `history`: a file, a folder or a run, as a person names it; or what another program says. One that cannot be read is rejected with file and line in
-   * one sentence.
-   */
+  /** `history` is a file, folder or run name, or a stream. An unreadable history is rejected with its file and line. */
   checkHistory(history: string | Readable, model: string): Promise<Verdict>
-  /** Answers the exit code. */
+  /** Returns the exit code. */
   simulate(request: SimRequest, print: (line: string) => void, onReport?: (report: SimReport) => void): Promise<number>
-  /** Plays a transcript and says where it tells something else than what happens. */
+  /** Runs a simulator transcript and prints where the actual output differs from it. */
   playTranscript(file: string, print: (line: string) => void): Promise<number>
   bench(names: readonly string[], print: (line: string) => void): Promise<number>
 }

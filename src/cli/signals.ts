@@ -1,24 +1,24 @@
-/** Signals that ask this process to stop what it does. */
+/** Listens for the signals that ask this process to stop: SIGINT, SIGTERM and SIGHUP. */
 
-/** `timeout` signals its child and then the whole group, the child among them: that is one wish, not two. */
-const ONE_WISH_MS = 200
+/** `timeout` signals its child and then the whole process group, so two signals this close together count as one. */
+const DEBOUNCE_MS = 200
 
-const stopping = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-export type StopSignal = (typeof stopping)[number]
+export type StopSignal = (typeof STOP_SIGNALS)[number]
 
-/** Calls back at each wish to stop until the answer is called. */
+/** Calls `listener` once per stop request. Returns a function that unsubscribes. */
 export function onStopSignal(listener: (signal: StopSignal) => void): () => void {
-  let isSameWish = false
-  const heard = (signal: StopSignal): void => {
-    if (isSameWish) return
-    isSameWish = true
+  let isDebouncing = false
+  const onSignal = (signal: StopSignal): void => {
+    if (isDebouncing) return
+    isDebouncing = true
     listener(signal)
-    // On a busy machine the second signal may have waited here for longer than that. It is read before an immediate runs.
-    setTimeout(() => setImmediate(() => (isSameWish = false)), ONE_WISH_MS).unref()
+    // On a busy machine the second signal may still be pending when the timer fires. `setImmediate` lets it be delivered first.
+    setTimeout(() => setImmediate(() => (isDebouncing = false)), DEBOUNCE_MS).unref()
   }
-  for (const signal of stopping) process.on(signal, heard)
+  for (const signal of STOP_SIGNALS) process.on(signal, onSignal)
   return () => {
-    for (const signal of stopping) process.off(signal, heard)
+    for (const signal of STOP_SIGNALS) process.off(signal, onSignal)
   }
 }

@@ -1,23 +1,23 @@
 /**
- * Standard output and error as this process needs them: a terminal that stops reading (ctrl-S, a connection that hangs) holds up its own text and
- * nothing else. The cluster's network runs in this process, and would stand still with it.
+ * Makes terminal output non-blocking. The cluster's network runs in this process, so a terminal that stops reading (ctrl-S, a hung
+ * connection) would otherwise freeze it.
  */
 import { fstatSync } from 'node:fs'
 import type { WriteStream } from 'node:tty'
-import type { Context } from './context.ts'
+import type { CliContext } from './context.ts'
 
-/** After a full screen: who leaves a terminal that takes nothing has gone, and gets this long to come back to it. Milliseconds. */
-const LAST_BYTES_MS = 6_000
+/** How long to wait for a stalled terminal to accept the last output after the TUI closes. */
+const FLUSH_TIMEOUT_MS = 6_000
 
 export interface StandardStreams {
   readonly stdout: NodeJS.WriteStream
-  /** The same stream as `stdout` where both are one terminal, so that what was said first stands first. */
+  /** The same stream as `stdout` if both are the same terminal, which preserves the order of writes. */
   readonly stderr: NodeJS.WriteStream
 }
 
 export function standardStreams({ stdout, stderr }: Pick<NodeJS.Process, 'stdout' | 'stderr'>): StandardStreams {
-  for (const stream of [stdout, stderr]) if (stream.isTTY) neverBlock(stream)
-  return { stdout, stderr: isOneTerminal(stdout, stderr) ? stdout : stderr }
+  for (const stream of [stdout, stderr]) if (stream.isTTY) makeNonBlocking(stream)
+  return { stdout, stderr: isSameTerminal(stdout, stderr) ? stdout : stderr }
 }
 
 interface Blockable {
@@ -25,29 +25,29 @@ interface Blockable {
 }
 
 /**
- * Node opens a terminal so that each write waits until all of it is taken. Nothing documented undoes that; where this is missing one day, writes
- * wait as they did. The descriptor is the stream's own: the shell's is not changed.
+ * Node makes TTY writes blocking and has no public API to undo that. If this private method disappears, writes simply block again. The
+ * stream has its own file descriptor, so the shell is unaffected.
  */
-function neverBlock(stream: WriteStream): void {
+function makeNonBlocking(stream: WriteStream): void {
   const { _handle: handle } = stream as Blockable
   handle?.setBlocking?.(false)
 }
 
-function isOneTerminal(stdout: NodeJS.WriteStream, stderr: NodeJS.WriteStream): boolean {
+function isSameTerminal(stdout: NodeJS.WriteStream, stderr: NodeJS.WriteStream): boolean {
   return stdout.isTTY && stderr.isTTY && fstatSync(1).rdev === fstatSync(2).rdev
 }
 
-/** Calls back when everything that was written to them has left, however long a reader takes. */
-export function whenWritten(streams: readonly NodeJS.WritableStream[], then: () => void): void {
+/** Calls back once all streams are flushed, with no time limit. */
+export function whenFlushed(streams: readonly NodeJS.WritableStream[], callback: () => void): void {
   const [first, ...others] = streams
-  if (first === undefined) then()
-  else first.write('', () => whenWritten(others, then))
+  if (first === undefined) callback()
+  else first.write('', () => whenFlushed(others, callback))
 }
 
-/** The way out of a full screen: `code`, once the terminal has taken what puts it in order; ends this process when it takes nothing. */
-export async function leaveScreen(context: Pick<Context, 'exit'>, output: NodeJS.WritableStream, code: number): Promise<number> {
-  const late = setTimeout(() => context.exit(code), LAST_BYTES_MS)
-  await new Promise<void>((resolve) => whenWritten([output], resolve))
-  clearTimeout(late)
+/** Returns `code` once the terminal has accepted the sequences that restore it. Exits the process if the terminal stays stalled. */
+export async function flushAfterScreen(context: Pick<CliContext, 'exit'>, output: NodeJS.WritableStream, code: number): Promise<number> {
+  const timer = setTimeout(() => context.exit(code), FLUSH_TIMEOUT_MS)
+  await new Promise<void>((resolve) => whenFlushed([output], resolve))
+  clearTimeout(timer)
   return code
 }

@@ -1,16 +1,15 @@
-/** The nearest right word for a wrong one. */
-import { nearest } from '../lab/language/nearest.ts'
+/** "Did you mean" suggestions for mistyped commands, modes and models. */
+import { nearestWord } from '../lab/language/nearest.ts'
 
-/** Null when none is near: a far guess is worse than none. */
-export function suggest(word: string, words: readonly string[]): string | null {
-  // Two letters swapped are the commonest slip, and two edits to a plain distance.
+/** Returns null if no word is close enough. */
+export function suggestWord(word: string, words: readonly string[]): string | null {
+  // Try anagrams first: swapped letters are the most common typo, but count as two edits in Levenshtein distance.
   const letters = [...word].sort().join('')
-  const swapped = words.find((one) => [...one].sort().join('') === letters)
-  return swapped ?? nearest(word, words) ?? null
+  const swapped = words.find((candidate) => [...candidate].sort().join('') === letters)
+  return swapped ?? nearestWord(word, words) ?? null
 }
 
-/** `unknown command "rnu", did you mean run?` */
-export function unknownWord(kind: string, word: string, words: readonly string[]): string {
-  const near = suggest(word, words)
-  return `unknown ${kind} "${word}"${near === null ? '' : `, did you mean ${near}?`}`
+export function unknownWordMessage(kind: string, word: string, words: readonly string[]): string {
+  const suggestion = suggestWord(word, words)
+  return `unknown ${kind} "${word}"${suggestion === null ? '' : `, did you mean ${suggestion}?`}`
 }

@@ -1,19 +1,19 @@
-/** `npm start --mode dynamo`: without a `--` in front npm takes the flag for its own, and the program gets at most its value. */
-import { quoted } from '../to-type.ts'
+/** Detects `npm start --mode dynamo` without `--`. npm consumes such a flag, and the program receives at most its value. */
+import { shellQuote } from '../to-type.ts'
 
-/** Those that choose the lab. npm has no flags of these names. */
-const OURS = ['mode', 'nodes', 'preset', 'seed', 'resume'] as const
+/** The main lab flags. None of them is also an npm flag. */
+const LAB_FLAGS = ['mode', 'nodes', 'preset', 'seed', 'resume'] as const
 
-/** What is wrong, and the line as it was meant; null if npm took nothing. `argv`: what is left of it. */
-export function takenByNpm(argv: readonly string[], env: Readonly<Record<string, string | undefined>>): string | null {
+/** Returns an error message with the corrected command, or null if npm consumed no flag. `argv` holds the arguments that npm passed on. */
+export function detectSwallowedFlags(argv: readonly string[], env: Readonly<Record<string, string | undefined>>): string | null {
   if (env.npm_lifecycle_event !== 'start') return null
-  const taken = OURS.flatMap((name) => {
+  const swallowed = LAB_FLAGS.flatMap((name) => {
     const value = env[`npm_config_${name}`]
     return value === undefined ? [] : [{ name, value: value === 'true' ? null : value }]
   })
-  if (taken.length === 0) return null
-  // Of several values nobody can say whose they were.
-  const left = taken.length === 1 && argv.length === 1 ? quoted(argv[0] ?? '') : null
-  const flags = taken.map(({ name, value }) => `--${name} ${value === null ? (left ?? '…') : quoted(value)}`)
-  return `npm kept ${taken.map(({ name }) => `--${name}`).join(' ')} for itself; put -- in front of your flags: npm start -- ${flags.join(' ')}`
+  if (swallowed.length === 0) return null
+  // A leftover value can be matched to its flag only if there is exactly one of each.
+  const leftoverValue = swallowed.length === 1 && argv.length === 1 ? shellQuote(argv[0] ?? '') : null
+  const flags = swallowed.map(({ name, value }) => `--${name} ${value === null ? (leftoverValue ?? '…') : shellQuote(value)}`)
+  return `npm kept ${swallowed.map(({ name }) => `--${name}`).join(' ')} for itself; put -- in front of your flags: npm start -- ${flags.join(' ')}`
 }

@@ -1,4 +1,4 @@
-/** `--theme light`: the colours, for who does not want the terminal to be asked. */
+/** The `--theme` flag, which selects light or dark colours without querying the terminal. */
 import { type Command, Option } from 'commander'
 import { type Theme, themes } from '../ui/look.ts'
 

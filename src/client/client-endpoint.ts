@@ -1,44 +1,44 @@
-/** A client machine on a socket of its own: what prompt clients, load clients and the probe have in common. */
-import { BentClock } from '../host/clock.ts'
+/** Runs a client machine on its own UDP socket. Used by interactive clients, load clients and the health probe. */
+import { SkewedClock } from '../host/clock.ts'
 import { crc32 } from '../host/crc32.ts'
-import { type Addresses, Endpoint } from '../host/endpoint.ts'
+import { type Addresses, UdpEndpoint } from '../host/endpoint.ts'
 import { EnvironmentFailure, messageOf } from '../host/failure.ts'
 import type { EndpointId, Machine, Operation, OperationResult } from '../machine/contract.ts'
 import { isNode } from '../machine/ids.ts'
 import { NodeCore } from '../node/core.ts'
-import { NOTHING_STORED } from '../node/types.ts'
+import { EMPTY_STREAM } from '../node/types.ts'
 
 export interface ClientEndpointOptions {
   readonly id: EndpointId
   readonly runId: number
   readonly machine: Machine
-  /** Which life of this client it is, from 1 on: no two of a run may be the same, or two of its writes could have one name. Counted by this thread if left out. */
-  readonly life?: number
+  /** The client's incarnation, from 1. Must be unique within a run, or two writes could get the same id. Default: a per-thread counter. */
+  readonly incarnation?: number
   /**
-   * Puts the real port on the network; resolves to everybody's virtual ports when the nodes know this client. `onAddresses` hears
-   * of them again when somebody came or went.
+   * Registers the real port with the network, and resolves to all virtual ports once the nodes know this client. `onAddresses` is called
+   * whenever an endpoint joins or leaves.
    */
   connect(id: EndpointId, realPort: number, onAddresses: (addresses: Addresses) => void): Promise<Addresses>
   onResult(result: OperationResult): void
-  /** The machine threw or the socket broke: no result will come any more. */
+  /** Called if the machine throws or the socket fails. No further results follow. */
   onFailure(error: unknown): void
 }
 
-/** Endpoints opened by this thread: an id that comes back must not continue the sequence numbers of its earlier life. */
-let lives = 0
+/** Number of endpoints opened by this thread. A reused id must not continue the sequence numbers of its previous incarnation. */
+let lastIncarnation = 0
 
 export class ClientEndpoint {
   readonly #core: NodeCore
-  readonly #endpoint: Endpoint
+  readonly #endpoint: UdpEndpoint
 
-  /** Rejects with EnvironmentFailure when the system gives no socket, or as `connect` does. */
+  /** Rejects with EnvironmentFailure if no socket can be opened, or with the error of `connect`. */
   static async open(options: ClientEndpointOptions): Promise<ClientEndpoint> {
-    const { id, runId, machine, life = ++lives } = options
-    const core = new NodeCore({ id, runId, incarnation: life, machine, crc32, durable: false })
-    core.recover({ log: NOTHING_STORED, bulk: NOTHING_STORED }, false)
-    const opening = Endpoint.open({
+    const { id, runId, machine, incarnation = ++lastIncarnation } = options
+    const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable: false })
+    core.recover({ log: EMPTY_STREAM, bulk: EMPTY_STREAM }, false)
+    const opening = UdpEndpoint.open({
       core,
-      clock: new BentClock(),
+      clock: new SkewedClock(),
       onTurn: ({ results }) => {
         for (const result of results) options.onResult(result)
       },
@@ -48,21 +48,21 @@ export class ClientEndpoint {
       throw new EnvironmentFailure(`cannot open a socket for ${id}: ${messageOf(error)}`, error)
     })
     try {
-      const hear = (addresses: Addresses): void => {
+      const updateAddresses = (addresses: Addresses): void => {
         endpoint.setAddresses(addresses)
         core.control({ type: 'nodes', nodes: Object.keys(addresses).filter(isNode) })
         endpoint.wake()
       }
-      hear(await options.connect(id, endpoint.port, hear))
+      updateAddresses(await options.connect(id, endpoint.port, updateAddresses))
     } catch (error) {
       await endpoint.close()
       throw error
     }
-    endpoint.begin()
+    endpoint.start()
     return new ClientEndpoint(core, endpoint)
   }
 
-  private constructor(core: NodeCore, endpoint: Endpoint) {
+  private constructor(core: NodeCore, endpoint: UdpEndpoint) {
     this.#core = core
     this.#endpoint = endpoint
   }
@@ -72,12 +72,12 @@ export class ClientEndpoint {
     this.#endpoint.wake()
   }
 
-  reach(nodes: readonly EndpointId[] | null): void {
+  setReachable(nodes: readonly EndpointId[] | null): void {
     this.#core.control({ type: 'reach', nodes })
     this.#endpoint.wake()
   }
 
-  /** A live setting changed. */
+  /** Passes a changed live setting to the client machine. */
   set(name: string, value: string): void {
     this.#core.control({ type: 'set', name, value })
     this.#endpoint.wake()

@@ -1,8 +1,8 @@
-/** A client at the prompt, in a lab or behind the API: one operation at a time, each with its times on the run's clock. */
+/** The asynchronous client behind the prompt, labs and the API. Runs one operation at a time and timestamps each on the run clock. */
 import type { RunClock } from '../history/clock.ts'
-import type { Request } from '../history/types.ts'
+import type { OperationRequest } from '../history/types.ts'
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import { seeded } from '../machine/random.ts'
+import { seededRandom } from '../machine/random.ts'
 import type { Mode, Settings } from '../modes/mode.ts'
 import { ClientEndpoint, type ClientEndpointOptions } from './client-endpoint.ts'
 import type { Client } from './types.ts'
@@ -17,38 +17,38 @@ export interface ClientOptions {
   readonly bug?: string
   readonly clock: RunClock
   readonly connect: ClientEndpointOptions['connect']
-  readonly life?: ClientEndpointOptions['life']
-  /** Hears of each operation at the moment it begins, which for one that had to wait its turn is not when it was asked. */
+  readonly incarnation?: ClientEndpointOptions['incarnation']
+  /** Records each operation when it starts, which for a queued operation is later than its submission. */
   readonly recorder?: OperationRecorder
 }
 
-/** The half of history's Recorder that a client needs. */
+/** The part of the history recorder that a client uses. */
 export interface OperationRecorder {
-  begin(client: EndpointId, request: Request): { end(result: OperationResult, endNs?: number): void }
+  begin(client: EndpointId, request: OperationRequest): { end(result: OperationResult, endNs?: number): void }
 }
 
-type Outcome = Awaited<ReturnType<Client['invoke']>>
+type TimedResult = Awaited<ReturnType<Client['invoke']>>
 
-/** More waiting operations are refused: somebody types or loops faster than the store answers. */
+/** Limit on queued operations. More are rejected, since the caller submits faster than the store responds. */
 const MAX_WAITING = 10_000
 
-interface Waiting {
-  readonly request: Request
+interface QueuedOperation {
+  readonly request: OperationRequest
   readonly recorded: boolean
   readonly until: AbortSignal | undefined
-  resolve(outcome: Outcome): void
+  resolve(outcome: TimedResult): void
 }
 
-/** Rejects when the system gives no socket, or `connect` rejects. */
+/** Rejects if no socket can be opened, or if `connect` rejects. */
 export async function openClient(options: ClientOptions): Promise<Client> {
-  const { id, mode, settings, nodes, seed, runId, bug = 'none', connect, life } = options
+  const { id, mode, settings, nodes, seed, runId, bug = 'none', connect, incarnation } = options
   const queue = new OperationQueue(options)
-  const random = seeded(`${seed}/${id}`)
+  const random = seededRandom(`${seed}/${id}`)
   const endpoint = await ClientEndpoint.open({
     id,
     runId,
     connect,
-    ...(life === undefined ? {} : { life }),
+    ...(incarnation === undefined ? {} : { incarnation }),
     machine: mode.createClient({ id, nodes, settings, random, bug }),
     onResult: (result) => queue.finish(result),
     onFailure: (error) => queue.stop(`the client broke: ${error instanceof Error ? error.message : String(error)}`),
@@ -57,7 +57,7 @@ export async function openClient(options: ClientOptions): Promise<Client> {
   return {
     id,
     invoke: (request, { recorded = true, until } = {}) => queue.invoke(request, recorded, until),
-    reach: (reachable) => endpoint.reach(reachable),
+    setReachable: (reachable) => endpoint.setReachable(reachable),
     giveUp: () => endpoint.giveUp(),
     set: (name, value) => endpoint.set(name, value),
     close: async () => {
@@ -69,11 +69,11 @@ export async function openClient(options: ClientOptions): Promise<Client> {
 
 class OperationQueue {
   readonly #options: ClientOptions
-  readonly #waiting: Waiting[] = []
+  readonly #waiting: QueuedOperation[] = []
   #endpoint: ClientEndpoint | null = null
   #current: { readonly id: number; readonly startNs: number; end(result: OperationResult): void } | null = null
   #nextId = 1
-  #stopped: string | null = null
+  #stopReason: string | null = null
 
   constructor(options: ClientOptions) {
     this.#options = options
@@ -83,38 +83,38 @@ class OperationQueue {
     this.#endpoint = endpoint
   }
 
-  invoke(request: Request, recorded: boolean, until?: AbortSignal): Promise<Outcome> {
+  invoke(request: OperationRequest, recorded: boolean, until?: AbortSignal): Promise<TimedResult> {
     const { clock } = this.#options
-    const refuse = (code: string, why: string): Promise<Outcome> => Promise.resolve(refused(code, why, clock.nowNs()))
-    if (this.#stopped !== null) return refuse('stopped', this.#stopped)
+    const refuse = (code: string, why: string): Promise<TimedResult> => Promise.resolve(rejectedResult(code, why, clock.nowNs()))
+    if (this.#stopReason !== null) return refuse('stopped', this.#stopReason)
     if (this.#waiting.length >= MAX_WAITING) return refuse('overloaded', `${MAX_WAITING} operations of this client wait already`)
     return new Promise((resolve) => {
       this.#waiting.push({ request, recorded, until, resolve })
-      this.#next()
+      this.#startNext()
     })
   }
 
   finish(result: OperationResult): void {
     const current = this.#current
-    // The machine may answer an operation that was given up when the client stopped.
+    // Ignore a late result of an operation that was abandoned when the client stopped.
     if (current === null || current.id !== result.id) return
     this.#current = null
     current.end(result)
-    this.#next()
+    this.#startNext()
   }
 
-  /** What is under way may still happen; what waits never began. */
+  /** Ends the in-flight operation as `info`, since it may still take effect, and fails the queued ones. */
   stop(why: string): void {
-    if (this.#stopped !== null) return
-    this.#stopped = why
+    if (this.#stopReason !== null) return
+    this.#stopReason = why
     const { id } = this.#current ?? {}
     if (id !== undefined) this.finish({ id, outcome: 'info', code: 'stopped', why, attempts: 1 })
     const nowNs = this.#options.clock.nowNs()
-    for (const { resolve } of this.#waiting.splice(0)) resolve(refused('stopped', why, nowNs))
+    for (const { resolve } of this.#waiting.splice(0)) resolve(rejectedResult('stopped', why, nowNs))
   }
 
-  #next(): void {
-    if (this.#current !== null || this.#stopped !== null || this.#endpoint === null) return
+  #startNext(): void {
+    if (this.#current !== null || this.#stopReason !== null || this.#endpoint === null) return
     const next = this.#waiting.shift()
     if (next === undefined) return
     const { f, key, value, timeoutMs, via, options } = next.request
@@ -136,11 +136,11 @@ class OperationQueue {
     }
     const extras = { ...(via === undefined ? {} : { via }), ...(options === undefined ? {} : { options }) }
     this.#endpoint.invoke({ id, f, key, value, timeoutUs: Math.round(timeoutMs * 1000), ...extras })
-    // Whoever typed it may have stopped it while it waited its turn.
+    // The operation may have been aborted while it was queued.
     if (next.until?.aborted === true) giveUp()
   }
 }
 
-function refused(code: string, why: string, nowNs: number): Outcome {
+function rejectedResult(code: string, why: string, nowNs: number): TimedResult {
   return { id: 0, outcome: 'fail', code, why, attempts: 0, startNs: nowNs, endNs: nowNs }
 }

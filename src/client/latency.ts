@@ -1,15 +1,15 @@
-/** Latencies of answered operations, in a histogram of fixed size: a soak of hours costs no more than a minute. */
+/** A fixed-size histogram of operation latencies, so that memory does not grow with the length of a run. */
 import { createHistogram } from 'node:perf_hooks'
 import type { LatencySummary } from './types.ts'
 
-/** A minute in nanoseconds: longer than any operation may take. */
-const HIGHEST_NS = 60_000_000_000
+/** One minute, which is longer than any operation may take. */
+const MAX_LATENCY_NS = 60_000_000_000
 
-export class Latencies {
-  readonly #histogram = createHistogram({ lowest: 1, highest: HIGHEST_NS, figures: 3 })
+export class LatencyHistogram {
+  readonly #histogram = createHistogram({ lowest: 1, highest: MAX_LATENCY_NS, figures: 3 })
 
   record(ns: number): void {
-    this.#histogram.record(Math.min(HIGHEST_NS, Math.max(1, Math.round(ns))))
+    this.#histogram.record(Math.min(MAX_LATENCY_NS, Math.max(1, Math.round(ns))))
   }
 
   summary(): LatencySummary {

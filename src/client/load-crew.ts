@@ -1,131 +1,133 @@
-/** The clients of one load at work: who asks what and when, and what came of it. Runs in the load worker. */
+/**
+ * Schedules the operations of all load clients, in a closed loop or at a fixed rate, and records their results. Runs in the load worker.
+ */
 import type { RunClock } from '../history/clock.ts'
 import { completionEvent, invokeEvent } from '../history/entries.ts'
-import type { HistoryEvent, Request } from '../history/types.ts'
+import type { HistoryEvent, OperationRequest } from '../history/types.ts'
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import { Latencies } from './latency.ts'
+import { LatencyHistogram } from './latency.ts'
 import type { LoadPlan, LoadReport } from './types.ts'
-import { type Choice, Workload } from './workload.ts'
+import { type GeneratedOperation, OperationGenerator } from './workload.ts'
 
-/** Where a client's operations go; results come back through `LoadCrew.finish`. */
-export interface Hand {
-  invoke(id: number, request: Request): void
+/** Receives a load client's operations. Results come back through `LoadScheduler.finish`. */
+export interface OperationSink {
+  invoke(id: number, request: OperationRequest): void
 }
 
-export interface LoadCrewOptions {
+export interface LoadSchedulerOptions {
   readonly plan: LoadPlan
   readonly epoch: number
   readonly clock: RunClock
 }
 
-interface Worker {
+interface LoadClient {
   readonly id: EndpointId
-  readonly hand: Hand
-  readonly workload: Workload
-  /** After a refusal it waits until then: a closed loop against a store that refuses at once must not spin. */
-  restUntilNs: number
-  current: { readonly id: number; readonly choice: Choice; readonly request: Request; readonly startNs: number } | null
+  readonly sink: OperationSink
+  readonly generator: OperationGenerator
+  /** End of the backoff after a failed operation. Without it, a closed loop would spin against a store that rejects at once. */
+  backoffUntilNs: number
+  current: { readonly id: number; readonly choice: GeneratedOperation; readonly request: OperationRequest; readonly startNs: number } | null
 }
 
-const REST_NS = 10_000_000
-const NS = 1_000_000_000
+const BACKOFF_NS = 10_000_000
+const NS_PER_SECOND = 1_000_000_000
 
-export class LoadCrew {
-  readonly #options: LoadCrewOptions
-  readonly #workers: Worker[] = []
-  readonly #latencies = new Latencies()
+export class LoadScheduler {
+  readonly #options: LoadSchedulerOptions
+  readonly #clients: LoadClient[] = []
+  readonly #latencies = new LatencyHistogram()
   #events: HistoryEvent[] = []
   #counts = { ok: 0, fail: 0, info: 0 }
   #nextId = 1
-  #nextWorker = 0
+  #nextClient = 0
   #startNs = 0
   #issued = 0
   #running = false
 
-  constructor(options: LoadCrewOptions) {
+  constructor(options: LoadSchedulerOptions) {
     this.#options = options
   }
 
-  add(id: EndpointId, hand: Hand): void {
+  add(id: EndpointId, sink: OperationSink): void {
     const { plan, epoch } = this.#options
-    const workload = new Workload({ client: id, keys: plan.keys, mix: plan.mix, spread: plan.spread, seed: plan.seed, epoch })
-    this.#workers.push({ id, hand, workload, restUntilNs: 0, current: null })
+    const generator = new OperationGenerator({ client: id, keys: plan.keys, mix: plan.mix, spread: plan.spread, seed: plan.seed, epoch })
+    this.#clients.push({ id, sink, generator, backoffUntilNs: 0, current: null })
   }
 
   start(): void {
     this.#startNs = this.#options.clock.nowNs()
     this.#running = true
-    this.pace()
+    this.issueDue()
   }
 
-  /** Begins what is due. Call it every few milliseconds: a rate needs it, and so does a client that rests. */
-  pace(): void {
+  /** Starts the operations that are due. Call it every few milliseconds, to keep the rate and to end backoffs. */
+  issueDue(): void {
     if (!this.#running) return
     const nowNs = this.#options.clock.nowNs()
-    for (let free = this.#workers.length; free > 0 && this.#due(nowNs); free--) {
-      const worker = this.#workers[this.#nextWorker++ % this.#workers.length]
-      if (worker !== undefined && worker.current === null && worker.restUntilNs <= nowNs) this.#begin(worker)
+    for (let free = this.#clients.length; free > 0 && this.#isDue(nowNs); free--) {
+      const loadClient = this.#clients[this.#nextClient++ % this.#clients.length]
+      if (loadClient !== undefined && loadClient.current === null && loadClient.backoffUntilNs <= nowNs) this.#begin(loadClient)
     }
   }
 
   finish(client: EndpointId, result: OperationResult): void {
-    const worker = this.#workers.find(({ id }) => id === client)
-    const current = worker?.current
-    if (worker === undefined || current === null || current === undefined || current.id !== result.id) return
+    const loadClient = this.#clients.find(({ id }) => id === client)
+    const current = loadClient?.current
+    if (loadClient === undefined || current === null || current === undefined || current.id !== result.id) return
     const endNs = this.#options.clock.nowNs()
-    worker.current = null
-    worker.workload.learn(current.choice, result)
+    loadClient.current = null
+    loadClient.generator.recordResult(current.choice, result)
     this.#counts[result.outcome]++
     if (result.outcome === 'ok') this.#latencies.record(endNs - current.startNs)
     this.#events.push(completionEvent(client, current.request, result, endNs))
-    if (result.outcome === 'fail' && result.was === undefined) worker.restUntilNs = endNs + REST_NS
-    else if (this.#running && this.#options.plan.rate === 0) this.#begin(worker)
+    if (result.outcome === 'fail' && result.was === undefined) loadClient.backoffUntilNs = endNs + BACKOFF_NS
+    else if (this.#running && this.#options.plan.rate === 0) this.#begin(loadClient)
   }
 
-  /** Begins nothing more. */
+  /** Stops issuing new operations. */
   drain(): void {
     this.#running = false
   }
 
-  get busy(): boolean {
-    return this.#workers.some(({ current }) => current !== null)
+  get isBusy(): boolean {
+    return this.#clients.some(({ current }) => current !== null)
   }
 
-  /** What is still under way may still happen. */
+  /** Ends all in-flight operations as `info`, since they may still take effect. */
   abandon(why: string): void {
     this.drain()
-    for (const { id, current } of this.#workers) {
+    for (const { id, current } of this.#clients) {
       if (current !== null) this.finish(id, { id: current.id, outcome: 'info', code: 'stopped', why, attempts: 1 })
     }
   }
 
-  /** The events since the last report; counts and latencies since the start. */
+  /** Returns the events since the last report, and the counts and latencies since the start. */
   report(): LoadReport {
-    // Each event is kept in the turn of its own time, so none older than this moment is still to come.
+    // Events are appended at the moment of their timestamp, so no event older than this can follow.
     const upToNs = this.#options.clock.nowNs()
     const events = this.#events
     this.#events = []
     return { events, ...this.#counts, latency: this.#latencies.summary(), upToNs }
   }
 
-  /** A rate that the store cannot keep up with is not made up for later by a burst: at most one second's worth is, or one operation. */
-  #due(nowNs: number): boolean {
+  /** Caps the backlog at one second's worth of operations (at least one), so that a slow period is not followed by a burst. */
+  #isDue(nowNs: number): boolean {
     const { rate } = this.#options.plan
     if (rate === 0) return true
-    const due = ((nowNs - this.#startNs) * rate) / NS
+    const due = ((nowNs - this.#startNs) * rate) / NS_PER_SECOND
     this.#issued = Math.max(this.#issued, due - Math.max(1, rate))
     return this.#issued + 1 <= due
   }
 
-  #begin(worker: Worker): void {
+  #begin(loadClient: LoadClient): void {
     const { plan, clock } = this.#options
-    const choice = worker.workload.next()
-    const request: Request = { ...choice, timeoutMs: plan.timeoutMs }
+    const choice = loadClient.generator.next()
+    const request: OperationRequest = { ...choice, timeoutMs: plan.timeoutMs }
     const id = this.#nextId++
     const startNs = clock.nowNs()
-    worker.current = { id, choice, request, startNs }
+    loadClient.current = { id, choice, request, startNs }
     this.#issued++
-    this.#events.push(invokeEvent(worker.id, request, startNs))
-    worker.hand.invoke(id, request)
+    this.#events.push(invokeEvent(loadClient.id, request, startNs))
+    loadClient.sink.invoke(id, request)
   }
 }

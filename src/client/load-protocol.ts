@@ -1,4 +1,4 @@
-/** What the load worker and its main handle say to each other. */
+/** Messages between the main thread and the load worker. */
 import type { Addresses } from '../host/endpoint.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { Settings } from '../modes/mode.ts'
@@ -11,24 +11,24 @@ export interface LoadWorkerData {
   readonly nodes: readonly EndpointId[]
   readonly epoch: number
   readonly runId: number
-  /** The run clock's zero. */
+  /** The origin of the run clock, as `process.hrtime.bigint()`. */
   readonly startNs: bigint
 }
 
-export type ToLoad =
+export type ToLoadWorker =
   | { readonly type: 'connected'; readonly id: EndpointId; readonly addresses: Addresses }
-  /** Somebody came or went since it was connected. */
+  /** An endpoint joined or left after this client connected. */
   | { readonly type: 'addresses'; readonly id: EndpointId; readonly addresses: Addresses }
   | { readonly type: 'refused'; readonly id: EndpointId; readonly why: string }
   | { readonly type: 'reach'; readonly id: EndpointId; readonly nodes: readonly EndpointId[] | null }
   | { readonly type: 'set'; readonly name: string; readonly value: string }
   | { readonly type: 'stop' }
 
-export type FromLoad =
-  /** Put this socket on the network. */
+export type FromLoadWorker =
+  /** Asks the main thread to register this socket with the network. */
   | { readonly type: 'connect'; readonly id: EndpointId; readonly port: number }
-  /** Every client is on the network and at work. */
+  /** All clients are connected and issuing operations. */
   | { readonly type: 'started' }
   | { readonly type: 'report'; readonly report: LoadReport }
-  /** The last report: nothing is under way any more. */
+  /** The final report, sent when no operation is in flight. */
   | { readonly type: 'stopped'; readonly report: LoadReport }

@@ -1,4 +1,4 @@
-/** The lab's handle of the load generator. */
+/** Starts and controls the load generator's worker thread. */
 import { Worker } from 'node:worker_threads'
 import type { RunClock } from '../history/clock.ts'
 import { bundlePath } from '../host/bundles.ts'
@@ -6,40 +6,40 @@ import type { Addresses } from '../host/endpoint.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { Settings } from '../modes/mode.ts'
 import type { ClientEndpointOptions } from './client-endpoint.ts'
-import type { FromLoad, LoadWorkerData, ToLoad } from './load-protocol.ts'
+import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './load-protocol.ts'
 import type { LoadPlan, LoadReport } from './types.ts'
 
 export interface LoadOptions {
-  /** Name of the mode, which the worker finds in the registry. */
+  /** Name of the mode, which the worker looks up in the registry. */
   readonly mode: string
   readonly settings: Settings
   readonly nodes: readonly EndpointId[]
-  /** Which load of this run it is, from 1, so that no value is written twice. */
+  /** The number of this load within the run, from 1. Keeps written values unique across loads. */
   readonly epoch: number
   readonly runId: number
   readonly clock: RunClock
   readonly connect: ClientEndpointOptions['connect']
   readonly onReport: (report: LoadReport) => void
-  /** The worker died; no report will come any more. */
+  /** Called if the worker dies. No further reports follow. */
   readonly onFailure: (error: Error) => void
 }
 
-export interface Load {
-  /** The nodes this client may ask now; null for all. */
-  reach(client: EndpointId, nodes: readonly EndpointId[] | null): void
-  /** A live setting changed. */
+export interface LoadGenerator {
+  /** Restricts the nodes that this client may contact; null allows all. */
+  setReachable(client: EndpointId, nodes: readonly EndpointId[] | null): void
+  /** Passes a changed live setting to all load clients. */
   set(name: string, value: string): void
-  /** Begins nothing more, waits half a second for what is under way, and resolves to the last report. */
+  /** Stops issuing operations, waits up to half a second for those in flight, and resolves to the final report. */
   stop(): Promise<LoadReport>
 }
 
-/** Resolves when every client is on the network and at work; rejects when one cannot be. */
-export async function startLoad(plan: LoadPlan, options: LoadOptions): Promise<Load> {
+/** Resolves when all load clients are connected and running; rejects if one cannot connect. */
+export async function startLoad(plan: LoadPlan, options: LoadOptions): Promise<LoadGenerator> {
   const thread = new LoadThread(plan, options)
   await thread.started
   return {
-    reach: (client, nodes) => thread.tell({ type: 'reach', id: client, nodes }),
-    set: (name, value) => thread.tell({ type: 'set', name, value }),
+    setReachable: (client, nodes) => thread.post({ type: 'reach', id: client, nodes }),
+    set: (name, value) => thread.post({ type: 'set', name, value }),
     stop: () => thread.stop(),
   }
 }
@@ -51,7 +51,7 @@ class LoadThread {
   readonly #stopped: Promise<LoadReport>
   #onStarted: () => void = () => {}
   #onStopped: (report: LoadReport) => void = () => {}
-  #onDeath: (error: Error) => void = () => {}
+  #onFailed: (error: Error) => void = () => {}
   #state: 'starting' | 'at-work' | 'over' = 'starting'
 
   constructor(plan: LoadPlan, options: LoadOptions) {
@@ -59,40 +59,40 @@ class LoadThread {
     const data: LoadWorkerData = { plan, mode, settings, nodes, epoch, runId, startNs: clock.startNs }
     this.#options = options
     this.#worker = new Worker(bundlePath('load.js'), { workerData: data, name: 'load', execArgv: [] })
-    const death = new Promise<never>((_resolve, reject) => {
-      this.#onDeath = reject
+    const failed = new Promise<never>((_resolve, reject) => {
+      this.#onFailed = reject
     })
     this.started = Promise.race([
-      death,
+      failed,
       new Promise<void>((resolve) => {
         this.#onStarted = resolve
       }),
     ])
     this.#stopped = Promise.race([
-      death,
+      failed,
       new Promise<LoadReport>((resolve) => {
         this.#onStopped = resolve
       }),
     ])
     this.#stopped.catch(() => {})
-    this.#worker.on('message', (message: FromLoad) => this.#hear(message))
-    this.#worker.on('error', (error) => this.#die(error))
-    this.#worker.on('exit', (code) => this.#die(new Error(`the load worker ended with ${code}`)))
+    this.#worker.on('message', (message: FromLoadWorker) => this.#onMessage(message))
+    this.#worker.on('error', (error) => this.#fail(error))
+    this.#worker.on('exit', (code) => this.#fail(new Error(`the load worker ended with ${code}`)))
   }
 
-  tell(message: ToLoad): void {
+  post(message: ToLoadWorker): void {
     this.#worker.postMessage(message)
   }
 
   async stop(): Promise<LoadReport> {
-    this.tell({ type: 'stop' })
+    this.post({ type: 'stop' })
     const report = await this.#stopped
     this.#state = 'over'
     await this.#worker.terminate()
     return report
   }
 
-  #hear(message: FromLoad): void {
+  #onMessage(message: FromLoadWorker): void {
     switch (message.type) {
       case 'connect':
         void this.#connect(message.id, message.port)
@@ -112,19 +112,19 @@ class LoadThread {
 
   async #connect(id: EndpointId, port: number): Promise<void> {
     try {
-      const onAddresses = (addresses: Addresses): void => this.tell({ type: 'addresses', id, addresses })
-      this.tell({ type: 'connected', id, addresses: await this.#options.connect(id, port, onAddresses) })
+      const onAddresses = (addresses: Addresses): void => this.post({ type: 'addresses', id, addresses })
+      this.post({ type: 'connected', id, addresses: await this.#options.connect(id, port, onAddresses) })
     } catch (error) {
-      this.tell({ type: 'refused', id, why: error instanceof Error ? error.message : String(error) })
+      this.post({ type: 'refused', id, why: error instanceof Error ? error.message : String(error) })
     }
   }
 
-  #die(cause: unknown): void {
+  #fail(cause: unknown): void {
     if (this.#state === 'over') return
-    const wasAtWork = this.#state === 'at-work'
+    const wasRunning = this.#state === 'at-work'
     this.#state = 'over'
     const error = cause instanceof Error ? cause : new Error(String(cause))
-    this.#onDeath(error)
-    if (wasAtWork) this.#options.onFailure(error)
+    this.#onFailed(error)
+    if (wasRunning) this.#options.onFailure(error)
   }
 }

@@ -1,43 +1,47 @@
-import type { HistoryEvent, Request } from '../history/types.ts'
+/** The client interface, and the plans and reports of the load generator. */
+import type { HistoryEvent, OperationRequest } from '../history/types.ts'
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
 
-/** A client at work: one operation at a time, more wait their turn. */
+/** A client that runs one operation at a time and queues the rest. */
 export interface Client {
   readonly id: EndpointId
   /**
-   * Never rejects: every end is a result. `startNs`, `endNs` are on the run's clock. `recorded` false: no operation on data, left out of the history.
-   * `until`: once this is aborted nobody waits for it, and it ends with what is known of it.
+   * Runs an operation. Never rejects: a failure is a result too. `startNs` and `endNs` are on the run clock. With `recorded: false` the
+   * operation is left out of the history. Aborting `until` ends the operation with the outcome known so far.
    */
   invoke(
-    request: Request,
+    request: OperationRequest,
     options?: { readonly recorded?: boolean; readonly until?: AbortSignal },
   ): Promise<OperationResult & { readonly startNs: number; readonly endNs: number }>
-  /** The nodes it may ask now; null for all. */
-  reach(nodes: readonly EndpointId[] | null): void
-  /** Nobody waits for the operation under way: it ends now with what is known of it, and nobody is asked again. */
+  /** Restricts the nodes that the client may contact; null allows all. */
+  setReachable(nodes: readonly EndpointId[] | null): void
+  /** Ends the in-flight operation with the outcome known so far, without further retries. */
   giveUp(): void
-  /** A live setting changed. */
+  /** Passes a changed live setting to the client machine. */
   set(name: string, value: string): void
-  /** Answers what is pending with `info stopped` and closes the socket. */
+  /** Ends the in-flight operation as `info stopped` and closes the socket. */
   close(): Promise<void>
 }
 
-/** `load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10` */
-/** Which keys are asked more often. `hot`: this share of all operations is on the first key. `zipf`: the n-th is asked 1/n as often as the first. */
-export interface Spread {
+/**
+ * Skew of the key choice. `hot`: the fraction of operations that go to the first key. `zipf`: the n-th key is chosen 1/n as often as the
+ * first.
+ */
+export interface KeyDistribution {
   readonly hot: number
   readonly zipf: boolean
 }
 
+/** The parameters of `load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10`. */
 export interface LoadPlan {
   readonly clients: readonly EndpointId[]
   readonly keys: number
-  /** Operations a second over all clients; 0 for closed loop. */
+  /** Operations per second over all clients; 0 for a closed loop. */
   readonly rate: number
   /** Weights by operation. */
   readonly mix: Readonly<Record<string, number>>
-  /** Left out: every key is asked as often as any other. */
-  readonly spread?: Spread
+  /** The key distribution. Default: uniform. */
+  readonly spread?: KeyDistribution
   readonly timeoutMs: number
   readonly seed: string
 }
@@ -53,12 +57,12 @@ export interface LatencySummary {
 
 /** Sent by the load worker a few times a second. */
 export interface LoadReport {
-  /** Since the last report; counts and latency are since the load began. */
+  /** The events since the last report. Counts and latency cover the whole load. */
   readonly events: readonly HistoryEvent[]
   readonly ok: number
   readonly fail: number
   readonly info: number
   readonly latency: LatencySummary
-  /** No event older than this will come any more (run clock, ns): the recorder may write up to here. */
+  /** Watermark on the run clock: no older event will follow, so the recorder may flush up to here. */
   readonly upToNs: number
 }

@@ -1,4 +1,4 @@
-/** The virtual ports of all endpoints, each opened once however many ask for it at the same time. */
+/** The virtual ports of all endpoints. Each is opened only once, even by concurrent callers. */
 
 import { EnvironmentFailure, messageOf } from '../host/failure.ts'
 import type { EndpointId } from '../machine/contract.ts'
@@ -13,11 +13,11 @@ export class AddressBook {
     this.#shim = shim
   }
 
-  /** False when the endpoint was known before. Rejects with EnvironmentFailure when no port is to be had. */
+  /** Returns false if the endpoint already had a port. Rejects with EnvironmentFailure if no port is available. */
   async open(id: EndpointId): Promise<boolean> {
-    const underWay = this.#opening.get(id)
-    if (underWay !== undefined) {
-      await underWay
+    const pending = this.#opening.get(id)
+    if (pending !== undefined) {
+      await pending
       return false
     }
     const opening = this.#shim.open(id).then(
@@ -32,7 +32,7 @@ export class AddressBook {
     return true
   }
 
-  /** Maps the endpoint's real port. Rejects with EnvironmentFailure. */
+  /** Registers the endpoint's real port with the shim. Rejects with EnvironmentFailure. */
   async attach(id: EndpointId, realPort: number): Promise<void> {
     try {
       await this.#shim.attach(id, realPort)
@@ -41,12 +41,12 @@ export class AddressBook {
     }
   }
 
-  /** Its real port is forgotten, if it ever had one. */
+  /** Unregisters the endpoint's real port, if it has one. */
   async detach(id: EndpointId): Promise<void> {
     if (this.#ports.has(id)) await this.#shim.detach(id)
   }
 
-  /** It may be opened again, and has the same port then: the shim keeps its virtual address. */
+  /** Removes an endpoint. If it is reopened, the shim gives it the same virtual port. */
   forget(id: EndpointId): void {
     this.#ports.delete(id)
     this.#opening.delete(id)

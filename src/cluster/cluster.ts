@@ -1,4 +1,4 @@
-/** Spawns and supervises the node processes of one cluster, and breaks them on command. */
+/** The supervisor: spawns the node processes of one cluster and injects process, clock and disk faults. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Addresses } from '../host/endpoint.ts'
@@ -6,44 +6,44 @@ import { NodeDidNotStart } from '../host/failure.ts'
 import type { ClockFault, DiskFault } from '../host/ipc.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import { nodeIds } from '../machine/ids.ts'
-import { type Random, seeded } from '../machine/random.ts'
-import { kindOf } from '../modes/kind-of.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
+import { helperKindOf } from '../modes/kind-of.ts'
 import { AddressBook } from './address-book.ts'
-import { type AddressListener, Contacts } from './contacts.ts'
+import { AddressBroadcaster, type AddressListener } from './contacts.ts'
 import { deathSignalPrefix } from './death-signal.ts'
-import { cutPower, emptyFolder, flipBit, NothingSynced, type PowerLoss, reachOfFlip } from './disk-faults.ts'
-import { GivingWay } from './giving-way.ts'
-import { inTurns } from './in-turns.ts'
-import { atExit } from './last-moment.ts'
+import { cutPower, emptyFolder, flipBit, NothingSynced, type PowerLoss, syncedLogRange } from './disk-faults.ts'
+import { NodePriorities } from './giving-way.ts'
+import { limitConcurrency } from './in-turns.ts'
+import { setKillOnExit } from './last-moment.ts'
 import { Launcher } from './launcher.ts'
 import type { Member } from './member.ts'
 import type { NodeExit } from './node-exit.ts'
 import type { NodeProcess } from './node-process.ts'
 import { Roster } from './roster.ts'
-import { SeenCluster } from './seen-cluster.ts'
-import { settled } from './settled.ts'
+import { ReadOnlyCluster } from './seen-cluster.ts'
+import { settleAll } from './settled.ts'
 import { processStarter, type StartProcess } from './start-process.ts'
 import type { ClusterEvent, ClusterOptions, StartReport } from './types.ts'
-import { Watchdog } from './watchdog.ts'
+import { OrphanWatchdog } from './watchdog.ts'
 
-/** Processes that start at the same time: a hundred at once would each take longer than one is given to say its first word. */
-const STARTS_AT_ONCE = 16
+/** Limits concurrent starts. With a hundred at once, each would miss its startup timeout. */
+const MAX_CONCURRENT_STARTS = 16
 
-export class Cluster extends SeenCluster {
+export class Cluster extends ReadOnlyCluster {
   readonly #options: ClusterOptions
   readonly #addresses: AddressBook
-  readonly #contacts: Contacts
-  readonly #watchdog: Watchdog
+  readonly #addressBroadcaster: AddressBroadcaster
+  readonly #watchdog: OrphanWatchdog
   readonly #launcher: Launcher
-  readonly #givingWay: GivingWay
-  /** A process is made while this thread stands still, longer the busier the machine: whatever else waits here comes between two of them. */
-  readonly #births = inTurns(1)
-  readonly #starts = inTurns(STARTS_AT_ONCE)
-  #faults = 0
+  readonly #priorities: NodePriorities
+  /** A spawn blocks this thread, so spawn one process per event-loop turn and let other work run in between. */
+  readonly #spawnLimit = limitConcurrency(1)
+  readonly #startLimit = limitConcurrency(MAX_CONCURRENT_STARTS)
+  #diskFaultCount = 0
   #closing: Promise<void> | null = null
   #start: StartReport = { boundMs: 0, readyMs: 0 }
 
-  /** Rejects with EnvironmentFailure (spawn, permission, port) or NodeDidNotStart, and leaves no process behind then. */
+  /** Starts all nodes. Rejects with EnvironmentFailure (spawn, permission, port) or NodeDidNotStart, after killing any that started. */
   static async open(options: ClusterOptions): Promise<Cluster> {
     const start = await processStarter()
     const cluster = new Cluster(options, start, await deathSignalPrefix(start))
@@ -59,13 +59,15 @@ export class Cluster extends SeenCluster {
   private constructor(options: ClusterOptions, start: StartProcess, prefix: readonly string[]) {
     const { mode, nodes, settings, runDir, before } = options
     const founders = nodeIds(nodes)
-    const hasDisk = (helper: EndpointId): boolean => kindOf(mode, helper)?.disk === true
+    const hasDisk = (helper: EndpointId): boolean => helperKindOf(mode, helper)?.hasDisk === true
     super(new Roster({ nodes: founders, helpers: mode.helpers?.(settings) ?? [], hasDisk, runDir, before }))
     this.#options = options
     this.#addresses = new AddressBook(options.shim)
-    this.#contacts = new Contacts(this.#addresses, () => this.roster.all.flatMap(({ life }) => life ?? []))
-    this.#watchdog = new Watchdog(start, (why) => this.#options.onEvent({ type: 'watchdog', time: this.#now(), why }))
-    this.#givingWay = new GivingWay(nodes)
+    this.#addressBroadcaster = new AddressBroadcaster(this.#addresses, () =>
+      this.roster.all.flatMap(({ nodeProcess }) => nodeProcess ?? []),
+    )
+    this.#watchdog = new OrphanWatchdog(start, (why) => this.#options.onEvent({ type: 'watchdog', time: this.#now(), why }))
+    this.#priorities = new NodePriorities(nodes)
     this.#launcher = new Launcher({
       options,
       start,
@@ -74,156 +76,160 @@ export class Cluster extends SeenCluster {
       nodes: () => this.roster.ids('node'),
       watchdog: this.#watchdog,
       addresses: this.#addresses,
-      givingWay: this.#givingWay,
-      tell: (event) => this.#tell(event),
-      buried: (member, exit) => this.#buried(member, exit),
+      priorities: this.#priorities,
+      emit: (event) => this.#emit(event),
+      onExit: (member, exit) => this.#onProcessExit(member, exit),
     })
-    atExit(this, true)
+    setKillOnExit(this, true)
   }
 
   get start(): StartReport {
     return this.#start
   }
 
-  /** The lab stood still for want of the processor. */
-  giveWay(): void {
-    const living = this.roster.all.flatMap(({ life, role }) =>
-      life !== null && life.state !== 'dead' && role === 'node' ? [life.pid] : [],
+  lowerNodePriority(): void {
+    const livePids = this.roster.all.flatMap(({ nodeProcess, role }) =>
+      nodeProcess !== null && nodeProcess.state !== 'dead' && role === 'node' ? [nodeProcess.pid] : [],
     )
-    this.#givingWay.further(living.filter((pid) => pid !== undefined))
+    this.#priorities.lowerFurther(livePids.filter((pid) => pid !== undefined))
   }
 
   get watchdogPid(): number | undefined {
     return this.#watchdog.pid
   }
 
-  /** SIGKILL. Resolves when every exit has been seen. A dead node stays dead. */
+  /** Sends SIGKILL and resolves when all processes have exited. The nodes are not restarted. */
   async kill(ids: readonly EndpointId[]): Promise<void> {
-    await this.#each(ids, (member) => this.#end(member))
+    await this.#forEachMember(ids, (member) => this.#killMember(member))
   }
 
-  /** Kills what lives, then starts with the same disk and the next incarnation. Rejects with NodeDidNotStart for one that halts at once. */
+  /**
+   * Kills each node if it is running, and starts its next incarnation on the same disk. Rejects with NodeDidNotStart if one halts at once.
+   */
   async restart(ids: readonly EndpointId[]): Promise<void> {
-    await this.#each(ids, async (member) => {
-      await this.#end(member)
-      await this.#begin(member)
+    await this.#forEachMember(ids, async (member) => {
+      await this.#killMember(member)
+      await this.#startMember(member)
     })
   }
 
   /**
-   * One more node, which knows the first ones and is none of them. Resolves when everybody knows its address. One that was retired
-   * comes back to its folder. Rejects with RangeError for a name that is taken, else as `open` does; nothing has changed then.
+   * Starts a node that is not an initial member, and resolves when all endpoints know its address. A retired node gets its old folder back.
+   * Rejects with RangeError if the name is taken, and otherwise like `open`; the cluster is then unchanged.
    */
   async add(id: EndpointId): Promise<void> {
     const member = this.roster.admit(id)
     try {
-      await this.#alone(member, () => this.#begin(member))
+      await this.#withMemberLock(member, () => this.#startMember(member))
     } catch (error) {
-      await this.#dismiss(member)
+      await this.#removeMember(member)
       throw error
     }
-    await this.#announce()
+    await this.#announceMembership()
   }
 
-  /** Kills a node and forgets it, all but its folder. Rejects with RangeError for one that is not there, and for the last. */
+  /** Kills and removes a node, but keeps its folder. Rejects with RangeError for an unknown node or the last one. */
   async retire(id: EndpointId): Promise<void> {
-    await this.#dismiss(this.roster.get(id))
+    await this.#removeMember(this.roster.get(id))
   }
 
-  /** SIGSTOP. Resolves when the processes are stopped. */
+  /** Pauses the processes with SIGSTOP, and resolves when they have stopped. */
   async sleep(ids: readonly EndpointId[]): Promise<void> {
-    await this.#each(ids, async (member) => member.life?.sleep())
+    await this.#forEachMember(ids, async (member) => member.nodeProcess?.pause())
   }
 
-  /** SIGCONT, then the commands that came meanwhile. */
+  /** Resumes the processes with SIGCONT, and delivers the commands queued meanwhile. */
   async wake(ids: readonly EndpointId[]): Promise<void> {
-    await this.#each(ids, async (member) => member.life?.wake())
+    await this.#forEachMember(ids, async (member) => member.nodeProcess?.resume())
   }
 
-  /** Kills and empties the disk; dead afterwards. `amnesiac`: it may come back as if it had never been (a labelled broken mode). One without a disk just dies. */
+  /**
+   * Kills the nodes and erases their disks, if they have any. With `amnesiac`, a node is not told that it lost its disk, which is
+   * deliberately unsafe.
+   */
   async wipe(ids: readonly EndpointId[], { amnesiac = false }: { readonly amnesiac?: boolean } = {}): Promise<void> {
-    await this.#each(ids, async (member) => {
-      await this.#end(member)
+    await this.#forEachMember(ids, async (member) => {
+      await this.#killMember(member)
       if (member.dataDir === null) return
       emptyFolder(member.dataDir)
-      member.disown()
+      member.discardLastStatus()
       member.lostDisk = !amnesiac
       member.hasFiles = false
       member.hasFlippedBit = false
-      member.keep()
+      member.saveRecord()
     })
   }
 
-  /** All victims lose power at one moment: what was not synced is gone, to a seeded length. Dead afterwards. */
+  /** Simulates a simultaneous power failure: kills the nodes and drops a seeded amount of their unsynced writes. */
   async powerCut(ids: readonly EndpointId[], { torn = false }: { readonly torn?: boolean } = {}): Promise<PowerLoss[]> {
-    const fault = ++this.#faults
-    // Stopped first, so that none writes or sends after another's end.
-    await this.#each(ids, async (member) => member.life?.sleep())
-    return this.#each(ids, async (member) => {
-      await this.#end(member)
+    const fault = ++this.#diskFaultCount
+    // Pause all nodes first, so that none writes or sends after another has died.
+    await this.#forEachMember(ids, async (member) => member.nodeProcess?.pause())
+    return this.#forEachMember(ids, async (member) => {
+      await this.#killMember(member)
       if (member.dataDir === null) return { node: member.id, writtenBytes: 0, lostBytes: 0 }
-      member.disown()
+      member.discardLastStatus()
       return cutPower(member.id, member.dataDir, torn, this.#faultRandom(fault, member.id))
     })
   }
 
   /**
-   * Flips one bit below the synced mark of each node's log; it takes effect when the node reads its disk again, at restart.
-   * Rejects with NothingSynced when one has nothing there yet, and has damaged none then.
+   * Flips one bit in the synced part of each node's write-ahead log, which the node notices at its next restart. Rejects with
+   * NothingSynced, before damaging any log, if a node has synced nothing.
    */
   async flip(ids: readonly EndpointId[]): Promise<void> {
-    const fault = ++this.#faults
-    await this.#each(ids, async (member) => reachOfFlip(member.id, folderOf(member)))
-    await this.#each(ids, async (member) => {
-      flipBit(member.id, folderOf(member), this.#faultRandom(fault, member.id))
+    const fault = ++this.#diskFaultCount
+    await this.#forEachMember(ids, async (member) => syncedLogRange(member.id, dataDirOf(member)))
+    await this.#forEachMember(ids, async (member) => {
+      flipBit(member.id, dataDirOf(member), this.#faultRandom(fault, member.id))
       member.hasFlippedBit = true
     })
   }
 
-  /** In force at once and after restarts, until set again. */
+  /** Sets a clock fault, which applies at once and persists across restarts. */
   setClock(ids: readonly EndpointId[], clock: ClockFault): void {
     for (const member of ids.map((id) => this.roster.get(id))) {
       member.clock = clock
-      member.life?.post({ type: 'clock', clock })
+      member.nodeProcess?.post({ type: 'clock', clock })
     }
   }
 
   setDisk(ids: readonly EndpointId[], disk: DiskFault): void {
     for (const member of ids.map((id) => this.roster.get(id))) {
       member.disk = disk
-      member.life?.post({ type: 'disk', disk })
+      member.nodeProcess?.post({ type: 'disk', disk })
     }
   }
 
-  /** A live setting changes on every node, and for those that start later. */
+  /** Changes a live setting on all running nodes and on those started later. */
   set(name: string, value: string): void {
     this.#launcher.set(name, value)
-    for (const { life } of this.roster.all) life?.post({ type: 'control', control: { type: 'set', name, value } })
+    for (const { nodeProcess } of this.roster.all) nodeProcess?.post({ type: 'control', control: { type: 'set', name, value } })
   }
 
-  /** Every node says with each status what it has of this key (`copyOf`), in the place of the one before. */
+  /** Makes every node report its replica of this key in each status (see `copyOf`). Replaces the previously watched key. */
   watchKey(key: string): void {
     this.#launcher.watchKey(key)
-    for (const { life, role } of this.roster.all) if (role === 'node') life?.post({ type: 'watch-key', key })
+    for (const { nodeProcess, role } of this.roster.all) if (role === 'node') nodeProcess?.post({ type: 'watch-key', key })
   }
 
   /**
-   * Puts a client on the network: opens its virtual address, maps its real port, and tells every node. Resolves when the
-   * live nodes know it, to the virtual ports of all endpoints; `onAddresses` hears of them whenever somebody comes or goes later.
+   * Connects a client to the network, and resolves to all virtual ports once the live nodes know its address. `onAddresses` is called
+   * whenever an endpoint joins or leaves later.
    */
   connect(id: EndpointId, realPort: number, onAddresses: AddressListener = () => {}): Promise<Addresses> {
-    return this.#contacts.connect(id, realPort, onAddresses)
+    return this.#addressBroadcaster.connect(id, realPort, onAddresses)
   }
 
-  /** Kills every process and waits until each is gone. */
+  /** Kills every process and waits for all to exit. */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
   }
 
-  /** SIGKILL to every process without waiting, sleeping ones included: for the last moment of the lab. */
+  /** Sends SIGKILL to every process, including paused ones, without waiting. Used by the exit handler. */
   killAllNow(): void {
-    for (const { life } of this.roster.all) life?.killNow()
+    for (const { nodeProcess } of this.roster.all) nodeProcess?.killNow()
   }
 
   async #open(): Promise<void> {
@@ -232,99 +238,100 @@ export class Cluster extends SeenCluster {
     const members = this.roster.all
     const addresses = [...members.map(({ id }) => id), ...(this.#options.endpoints ?? [])].map((id) => this.#addresses.open(id))
     let boundMs = 0
-    const lives = members.map(async (member) => {
+    const launches = members.map(async (member) => {
       const onBound = (): void => {
         boundMs = since()
       }
       const launch = async (): Promise<NodeProcess> => {
-        await this.#births(nextTurn)
+        await this.#spawnLimit(nextTurn)
         return this.#launcher.launch(member, onBound)
       }
-      return { member, life: await this.#starts(launch) }
+      return { member, life: await this.#startLimit(launch) }
     })
-    const begun = this.#options.before === undefined ? lives : await withoutHalted(lives)
-    // Also when the machine refuses one of them: who closes the cluster then must find every process that there will be.
-    await settled<unknown>([...addresses, ...begun])
-    // All at once, after every node is on the network: a vote asked of a node not yet mapped would be lost.
-    for (const { member, life } of await Promise.all(begun)) this.#launcher.release(member, life)
-    this.#introduce()
+    const started = this.#options.before === undefined ? launches : await withoutHalted(launches)
+    // Wait for every launch even if one fails, so that `close` finds all processes.
+    await settleAll<unknown>([...addresses, ...started])
+    // Release the nodes together once all are attached. A vote request to an unattached node would be lost.
+    for (const { member, life: nodeProcess } of await Promise.all(started)) this.#launcher.release(member, nodeProcess)
+    this.#broadcastPids()
     this.#start = { boundMs, readyMs: since() }
   }
 
-  #buried(member: Member, exit: NodeExit): void {
-    this.#introduce()
+  #onProcessExit(member: Member, exit: NodeExit): void {
+    this.#broadcastPids()
     if (exit.reason === 'killed') return
     member.lastExit = exit
-    this.#tell({ type: 'exit', time: this.#now(), node: member.id, reason: exit.reason, why: exit.why })
+    this.#emit({ type: 'exit', time: this.#now(), node: member.id, reason: exit.reason, why: exit.why })
   }
 
-  /** Tells every node whom to kill if the lab vanishes. */
-  #introduce(): void {
+  /** Sends each node the pids of the others, which it kills if the lab dies. */
+  #broadcastPids(): void {
     if (this.#closing !== null) return
     const pids = [...this.pids().values()]
-    for (const { life } of this.roster.all) {
-      if (life !== null && life.state !== 'starting') life.post({ type: 'siblings', pids: pids.filter((pid) => pid !== life.pid) })
+    for (const { nodeProcess } of this.roster.all) {
+      if (nodeProcess !== null && nodeProcess.state !== 'starting')
+        nodeProcess.post({ type: 'siblings', pids: pids.filter((pid) => pid !== nodeProcess.pid) })
     }
   }
 
-  async #begin(member: Member): Promise<void> {
-    const life = await this.#starts(async () => {
-      await this.#births(nextTurn)
+  async #startMember(member: Member): Promise<void> {
+    const nodeProcess = await this.#startLimit(async () => {
+      await this.#spawnLimit(nextTurn)
       if (this.#closing !== null) throw new NodeDidNotStart(member.id, 'the cluster is closing')
       return this.#launcher.launch(member)
     })
-    this.#launcher.release(member, life)
-    this.#introduce()
+    this.#launcher.release(member, nodeProcess)
+    this.#broadcastPids()
   }
 
-  async #dismiss(member: Member): Promise<void> {
-    await this.#alone(member, async () => {
-      this.roster.mayRetire(member)
-      await this.#end(member)
+  async #removeMember(member: Member): Promise<void> {
+    await this.#withMemberLock(member, async () => {
+      this.roster.assertRetirable(member)
+      await this.#killMember(member)
       this.roster.retire(member)
       this.#addresses.forget(member.id)
     })
-    this.#introduce()
-    await this.#announce()
+    this.#broadcastPids()
+    await this.#announceMembership()
   }
 
-  /** After a node came or went. Resolves when the live processes know. */
-  #announce(): Promise<void> {
-    for (const member of this.roster.all) this.#launcher.tellNodes(member)
-    return this.#contacts.spread()
+  /** Announces that a node was added or removed. Resolves when the live processes have the new addresses. */
+  #announceMembership(): Promise<void> {
+    for (const member of this.roster.all) this.#launcher.sendNodeList(member)
+    return this.#addressBroadcaster.broadcast()
   }
 
-  async #end(member: Member): Promise<void> {
-    await member.life?.kill()
-    await member.life?.exited
+  async #killMember(member: Member): Promise<void> {
+    await member.nodeProcess?.kill()
+    await member.nodeProcess?.exited
     await this.#addresses.detach(member.id)
   }
 
   async #close(): Promise<void> {
     this.killAllNow()
-    await Promise.all(this.roster.all.map(({ life }) => life?.exited))
+    await Promise.all(this.roster.all.map(({ nodeProcess }) => nodeProcess?.exited))
     await this.#watchdog.close()
-    atExit(this, false)
+    setKillOnExit(this, false)
   }
 
-  async #each<T>(ids: readonly EndpointId[], work: (member: Member) => Promise<T>): Promise<T[]> {
-    return settled(ids.map((id) => this.roster.get(id)).map((member) => this.#alone(member, () => work(member))))
+  async #forEachMember<T>(ids: readonly EndpointId[], work: (member: Member) => Promise<T>): Promise<T[]> {
+    return settleAll(ids.map((id) => this.roster.get(id)).map((member) => this.#withMemberLock(member, () => work(member))))
   }
 
-  /** In its turn, which may come when the member is retired. */
-  #alone<T>(member: Member, work: () => Promise<T>): Promise<T> {
-    return member.alone(async () => {
+  /** Runs `work` after the member's earlier commands. Rejects if the member was retired in the meantime. */
+  #withMemberLock<T>(member: Member, work: () => Promise<T>): Promise<T> {
+    return member.runExclusive(async () => {
       if (!this.roster.has(member)) throw new RangeError(`${member.id} was retired meanwhile`)
       return work()
     })
   }
 
-  /** The seed decides what each node loses, not the order in which they die. */
+  /** Each node gets its own random stream, so that its data loss does not depend on the order of the exits. */
   #faultRandom(fault: number, id: EndpointId): Random {
-    return seeded(`${this.#options.seed}/disk-fault/${fault}/${id}`)
+    return seededRandom(`${this.#options.seed}/disk-fault/${fault}/${id}`)
   }
 
-  #tell(event: ClusterEvent): void {
+  #emit(event: ClusterEvent): void {
     if (this.#closing === null) this.#options.onEvent(event)
   }
 
@@ -334,20 +341,20 @@ export class Cluster extends SeenCluster {
 }
 
 /** Throws NothingSynced for a helper without a disk. */
-function folderOf({ id, dataDir }: Member): string {
+function dataDirOf({ id, dataDir }: Member): string {
   if (dataDir === null) throw new NothingSynced(`${id} has no disk`)
   return dataDir
 }
 
 /**
- * A node that halts on what an earlier run left on its disk stays down, as it would after a restart there: the others go on. When none of them starts, all
- * are answered.
+ * Drops the nodes that halted on data from an earlier run, so that the rest of the cluster can start. If all halted, returns all, so that
+ * the error surfaces.
  */
-async function withoutHalted<T>(lives: readonly Promise<T>[]): Promise<readonly Promise<T>[]> {
-  const ends = await Promise.allSettled(lives)
-  const left = lives.filter((_, at) => {
-    const end = ends[at]
-    return end?.status === 'fulfilled' || !(end?.reason instanceof NodeDidNotStart)
+async function withoutHalted<T>(launches: readonly Promise<T>[]): Promise<readonly Promise<T>[]> {
+  const results = await Promise.allSettled(launches)
+  const remaining = launches.filter((_, at) => {
+    const result = results[at]
+    return result?.status === 'fulfilled' || !(result?.reason instanceof NodeDidNotStart)
   })
-  return left.length === 0 ? lives : left
+  return remaining.length === 0 ? launches : remaining
 }

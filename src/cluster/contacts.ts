@@ -1,4 +1,4 @@
-/** Everybody's address, told to everybody whenever somebody comes or goes. */
+/** Sends the address table to all nodes and clients whenever an endpoint joins or leaves. */
 import type { Addresses } from '../host/endpoint.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { AddressBook } from './address-book.ts'
@@ -6,49 +6,49 @@ import type { NodeProcess } from './node-process.ts'
 
 export type AddressListener = (addresses: Addresses) => void
 
-/** A node that does not answer is waited for no longer than this. */
-const HEARD_MS = 500
+/** How long to wait for a node to confirm the new addresses. */
+const ACK_TIMEOUT_MS = 500
 
-export class Contacts {
+export class AddressBroadcaster {
   readonly #addresses: AddressBook
-  readonly #lives: () => readonly NodeProcess[]
-  /** Clients and the probe, who are told otherwise than nodes. */
+  readonly #processes: () => readonly NodeProcess[]
+  /** Clients and the health probe, which get addresses by callback instead of IPC. */
   readonly #clients = new Map<EndpointId, AddressListener>()
   #last: Promise<void> = Promise.resolve()
   #next: Promise<void> | null = null
 
-  constructor(addresses: AddressBook, lives: () => readonly NodeProcess[]) {
+  constructor(addresses: AddressBook, processes: () => readonly NodeProcess[]) {
     this.#addresses = addresses
-    this.#lives = lives
+    this.#processes = processes
   }
 
   async connect(id: EndpointId, realPort: number, onAddresses: AddressListener): Promise<Addresses> {
     const isNew = await this.#addresses.open(id)
     await this.#addresses.attach(id, realPort)
-    if (isNew) await this.spread()
+    if (isNew) await this.broadcast()
     this.#clients.set(id, onAddresses)
     return this.#addresses.all()
   }
 
-  /** Resolves when all know the addresses as they are now. Who asks while it is under way waits for the next, which is for all of them. */
-  spread(): Promise<void> {
+  /** Resolves when all endpoints have the current addresses. Calls made during a broadcast share the next one. */
+  broadcast(): Promise<void> {
     this.#next ??= this.#last.then(() => {
       this.#next = null
-      return this.#tell()
+      return this.#sendAddresses()
     })
     this.#last = this.#next
     return this.#next
   }
 
-  /** Child messages are read in order, so an answer to a question asked afterwards says that the addresses have come. */
-  async #tell(): Promise<void> {
+  /** IPC messages are ordered, so the reply to a later status query confirms that the addresses arrived. */
+  async #sendAddresses(): Promise<void> {
     const addresses = this.#addresses.all()
-    for (const tell of this.#clients.values()) tell(addresses)
+    for (const listener of this.#clients.values()) listener(addresses)
     await Promise.all(
-      this.#lives().map(async (life) => {
-        if (life.state === 'starting') return
-        life.post({ type: 'addresses', addresses })
-        await life.inspect({ what: 'status' }, HEARD_MS)
+      this.#processes().map(async (nodeProcess) => {
+        if (nodeProcess.state === 'starting') return
+        nodeProcess.post({ type: 'addresses', addresses })
+        await nodeProcess.inspect({ what: 'status' }, ACK_TIMEOUT_MS)
       }),
     )
   }

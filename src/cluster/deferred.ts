@@ -1,4 +1,4 @@
-/** A promise with its handles outside, which Node 20 does not bring. */
+/** A promise with its `resolve` and `reject` functions. Node 20 lacks `Promise.withResolvers`. */
 export interface Deferred<T> {
   readonly promise: Promise<T>
   resolve(value: T): void
@@ -8,11 +8,11 @@ export interface Deferred<T> {
 export function deferred<T>(): Deferred<T> {
   let resolve: (value: T) => void = () => {}
   let reject: (error: Error) => void = () => {}
-  const promise = new Promise<T>((yes, no) => {
-    resolve = yes
-    reject = no
+  const promise = new Promise<T>((onResolve, onReject) => {
+    resolve = onResolve
+    reject = onReject
   })
-  // Whoever never asks must not bring the lab down with an unhandled rejection; whoever asks still gets it.
+  // Prevent an unhandled rejection if the promise is never awaited. Callers that await it still get the error.
   promise.catch(() => {})
   return { promise, resolve, reject }
 }

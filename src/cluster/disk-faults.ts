@@ -1,72 +1,72 @@
-/** What can befall a node's files from outside: a power cut, a flipped bit, a wipe. */
+/** Disk faults applied to a node's files from outside: power failure, bit flip and wipe. */
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
 import { crc32 } from '../host/crc32.ts'
 import { EnvironmentFailure, messageOf } from '../host/failure.ts'
 import { makeFolder } from '../host/make-folder.ts'
-import { cutSegments, markPath, type SegmentFile, segmentFiles } from '../host/segment-files.ts'
+import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '../host/segment-files.ts'
 import { assert } from '../machine/assert.ts'
 import type { EndpointId, Stream } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
-import { decodeMark, readBatch } from '../node/log-format.ts'
+import { decodeSyncMark, readBatch } from '../node/log-format.ts'
 
 const STREAMS: readonly Stream[] = ['log', 'bulk']
 
-/** A stream as a fault finds it. All of it are offsets in the stream, bytes. */
-export interface Extent {
-  /** Where its oldest segment begins. */
+/** The layout of one stream of the write-ahead log. All fields are byte offsets in the stream. */
+export interface StreamExtent {
+  /** The start of the oldest segment. */
   readonly begin: number
-  /** Where it ends. */
+  /** The end of the written data. */
   readonly size: number
-  /** What the last completed sync covered. */
+  /** The end of the data covered by the last completed fsync. */
   readonly mark: number
-  /** Where each whole batch beyond the mark ends, ascending. */
+  /** The end of each complete batch after `mark`, ascending. */
   readonly ends: readonly number[]
 }
 
 export interface PowerLoss {
   readonly node: EndpointId
-  /** Of both streams: what was written, and what of it is gone. */
+  /** Bytes written to both streams before the power failure. `lostBytes` of them were dropped. */
   readonly writtenBytes: number
   readonly lostBytes: number
 }
 
-/** The disk holds nothing yet that a fault could touch. */
+/** Thrown when a disk fault finds no synced data to damage. */
 export class NothingSynced extends Error {
   static override readonly name = 'NothingSynced'
   readonly code = 'nothing-synced'
 }
 
 /**
- * How much of a log survives a power cut: a seeded length between what was synced and what was written. Whole batches only,
- * unless `torn`: then, if anything unsynced is there, the cut goes through the middle of a batch.
+ * Picks a random length between the synced and the written length. The cut is at a batch boundary unless `torn` is set, in which case it
+ * falls inside an unsynced batch if there is one.
  */
-export function keptLength({ begin, size, mark, ends }: Extent, torn: boolean, random: Random): number {
-  const floor = Math.max(begin, Math.min(mark, size))
-  const whole = [floor, ...ends.filter((end) => end > floor && end <= size)]
-  const from = random.pick(whole)
+export function survivingLength({ begin, size, mark, ends }: StreamExtent, torn: boolean, random: Random): number {
+  const syncedEnd = Math.max(begin, Math.min(mark, size))
+  const boundaries = [syncedEnd, ...ends.filter((end) => end > syncedEnd && end <= size)]
+  const from = random.pick(boundaries)
   if (!torn) return from
   const next = ends.find((end) => end > from) ?? size
   if (next - from >= 2) return random.between(from + 1, next - 1)
-  return size - floor >= 2 ? random.between(floor + 1, size - 1) : floor
+  return size - syncedEnd >= 2 ? random.between(syncedEnd + 1, size - 1) : syncedEnd
 }
 
-/** Cuts the streams of a node that is dead. */
+/** Truncates a dead node's streams as a power failure would. */
 export function cutPower(node: EndpointId, dataDir: string, torn: boolean, random: Random): PowerLoss {
   let writtenBytes = 0
   let lostBytes = 0
   for (const stream of STREAMS) {
-    const segments = segmentFiles(dataDir, stream)
+    const segments = listSegmentFiles(dataDir, stream)
     const extent = extentOf(dataDir, stream, segments)
-    const kept = keptLength(extent, torn, random)
-    cutSegments(segments, kept)
+    const surviving = survivingLength(extent, torn, random)
+    truncateSegments(segments, surviving)
     writtenBytes += extent.size - extent.begin
-    lostBytes += extent.size - kept
+    lostBytes += extent.size - surviving
   }
   return { node, writtenBytes, lostBytes }
 }
 
-/** The part of the log that a flipped bit may be in: its first byte, and the one behind its last. Throws NothingSynced when there is none. */
-export function reachOfFlip(node: EndpointId, dataDir: string, segments = segmentFiles(dataDir, 'log')): readonly [number, number] {
+/** Returns the half-open byte range of the log's synced part. Throws NothingSynced if it is empty. */
+export function syncedLogRange(node: EndpointId, dataDir: string, segments = listSegmentFiles(dataDir, 'log')): readonly [number, number] {
   const { begin, size, mark } = extentOf(dataDir, 'log', segments)
   const end = Math.min(mark, size)
   if (end <= begin) throw new NothingSynced(`${node} has nothing on its disk yet`)
@@ -75,8 +75,8 @@ export function reachOfFlip(node: EndpointId, dataDir: string, segments = segmen
 
 /** Flips one bit of the log's synced part. Throws NothingSynced when there is none. */
 export function flipBit(node: EndpointId, dataDir: string, random: Random): void {
-  const segments = segmentFiles(dataDir, 'log')
-  const [from, to] = reachOfFlip(node, dataDir, segments)
+  const segments = listSegmentFiles(dataDir, 'log')
+  const [from, to] = syncedLogRange(node, dataDir, segments)
   const at = random.between(from, to - 1)
   const segment = segments.findLast(({ offset }) => offset <= at)
   assert(segment !== undefined, 'each byte is in a segment')
@@ -91,7 +91,6 @@ export function flipBit(node: EndpointId, dataDir: string, random: Random): void
   }
 }
 
-/** A new disk: the folder is there and holds nothing. */
 export function emptyFolder(dataDir: string): void {
   try {
     rmSync(dataDir, { recursive: true, force: true })
@@ -101,18 +100,18 @@ export function emptyFolder(dataDir: string): void {
   }
 }
 
-/** Whether somebody took the folder of a node away, or all that was in it: what the node has promised is gone with it. The folder is there again then. */
-export function isDiskGone(dataDir: string): boolean {
+/** Returns true if the data folder was deleted or emptied from outside, and recreates it in that case. */
+export function detectLostDisk(dataDir: string): boolean {
   if (existsSync(dataDir) && readdirSync(dataDir).length > 0) return false
   emptyFolder(dataDir)
   return true
 }
 
-function extentOf(dataDir: string, stream: Stream, segments: readonly SegmentFile[]): Extent {
+function extentOf(dataDir: string, stream: Stream, segments: readonly SegmentFile[]): StreamExtent {
   const [begin, size] = [segments[0]?.offset ?? 0, segments.reduce((_, last) => last.offset + last.size, 0)]
   const markFile = markPath(dataDir, stream)
-  const mark = existsSync(markFile) ? (decodeMark(readFileSync(markFile), crc32) ?? 0) : 0
-  // What was synced stays whatever is in it, and may be long.
+  const mark = existsSync(markFile) ? (decodeSyncMark(readFileSync(markFile), crc32) ?? 0) : 0
+  // Skip fully synced segments: they always survive, and may be large.
   const ends: number[] = []
   for (const { path, offset, size: bytes } of segments) {
     if (offset + bytes <= mark) continue

@@ -1,28 +1,27 @@
-/** What the probes' answers and the faults in force mean. Pure. */
+/** Pure rules that derive the cluster's health from probe results and active faults. */
 import type { EndpointId } from '../machine/contract.ts'
-import { some } from '../machine/ids.ts'
-import { kindOf } from '../modes/kind-of.ts'
-import type { Concern, FaultView, HealthState, Mode, NodeView, PredictedHealth, Settings } from '../modes/mode.ts'
+import { abbreviateIds } from '../machine/ids.ts'
+import { helperKindOf } from '../modes/kind-of.ts'
+import type { FaultView, HealthConcern, HealthState, Mode, NodeView, PredictedHealth, Settings } from '../modes/mode.ts'
 
-/** An answer through a node counts this long. Longer than an election, so that a gap in leadership is no red minute. */
+/** How long a probe reply counts as recent. It is longer than an election, so that a leader change is not an outage. */
 const ANSWER_WINDOW_MS = 2_000
-/** The probe asks no node sooner after another: each costs a dozen datagrams, which many nodes on few processors pay for with silence. */
-export const SHORTEST_TURN_MS = 40
-/** An answer counts for so many rounds of all nodes, at least. */
-const ROUNDS = 4 / 3
+/** Minimum interval between probes. Each costs about a dozen datagrams, which can overload many nodes on few cores. */
+export const MIN_PROBE_INTERVAL_MS = 40
+/** A reply stays recent for at least this many probe rounds over all nodes. */
+const WINDOW_ROUNDS = 4 / 3
 
 export interface ProbeView {
   readonly nowMs: number
   readonly members: readonly EndpointId[]
-  /** Processes that clients go through. */
+  /** The helpers that proxy client requests. */
   readonly helpers: readonly HelperView[]
-  /** When the last answer came through each of them, nodes and helpers; one without any is not in it. */
+  /** The time of the last reply through each node or helper. Those that never replied are absent. */
   readonly answeredMs: ReadonlyMap<EndpointId, number>
-  /** Nodes whose last answer is to a question from before the last fault, or its undoing. None if left out. */
+  /** Nodes whose last reply was to a probe sent before the latest fault or repair. */
   readonly unproven?: readonly EndpointId[]
-  /** Mode.summarize: what the nodes themselves say is not whole. */
-  readonly concern: Concern
-  /** What was observed last. */
+  /** Problems that the nodes report themselves, from `Mode.summarize`. */
+  readonly concern: HealthConcern
   readonly previous: HealthState
 }
 
@@ -31,72 +30,71 @@ export interface HelperView {
   readonly up: boolean
 }
 
-export interface Observation {
+export interface ObservedHealth {
   readonly state: HealthState
-  /** At most ten words. */
+  /** The reason, in at most ten words. */
   readonly why: string
 }
 
-/** So long an answer through one of so many nodes counts. */
+/** Returns how long a probe reply counts as recent in a cluster of this size. */
 export function answerWindowMs(nodes: number): number {
-  return Math.max(ANSWER_WINDOW_MS, ROUNDS * SHORTEST_TURN_MS * nodes)
+  return Math.max(ANSWER_WINDOW_MS, WINDOW_ROUNDS * MIN_PROBE_INTERVAL_MS * nodes)
 }
 
-export function observe({ nowMs, members, helpers, answeredMs, unproven = [], concern, previous }: ProbeView): Observation {
+export function classifyHealth({ nowMs, members, helpers, answeredMs, unproven = [], concern, previous }: ProbeView): ObservedHealth {
   const windowMs = answerWindowMs(members.length)
   const isSilent = (id: EndpointId): boolean => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs
   const silent = members.filter(isSilent)
   if (silent.length === members.length) return { state: 'unhealthy', why: `no answer through any node in ${Math.round(windowMs / 1000)} s` }
-  const shut = helpers.filter(({ id, up }) => !up || isSilent(id))
-  const [first] = shut
+  const unreachable = helpers.filter(({ id, up }) => !up || isSilent(id))
+  const [first] = unreachable
   if (first !== undefined) {
     const why = `${first.id} ${first.up ? 'does not answer' : 'is down'}`
-    // Clients go to another one, where there is one.
-    if (shut.length < helpers.length) return { state: 'degraded', why }
+    // Clients can fail over to another proxy.
+    if (unreachable.length < helpers.length) return { state: 'degraded', why }
     return { state: 'unhealthy', why: `${why}: clients reach nobody` }
   }
-  if (silent.length > 0) return { state: 'degraded', why: whySilent(silent, concern) }
+  if (silent.length > 0) return { state: 'degraded', why: explainSilence(silent, concern) }
   if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
-  // Between two leaders answers are still fresh, but nobody can say that a member came back meanwhile: what was, stays.
+  // During an election replies are still recent, but a recovery cannot be confirmed, so do not upgrade to healthy.
   if (concern.kind === 'unclear' && previous !== 'healthy') return { state: 'degraded', why: concern.why }
-  // A new leader does not miss the old one yet, and the last answer through that one may still be fresh. It must answer again first.
-  if (previous === 'degraded' && unproven.length > 0) return { state: 'degraded', why: whySilent(unproven, concern, 'no answer yet') }
+  // A new leader may not have noticed yet that the old one is down. Require a fresh reply from every node before upgrading to healthy.
+  if (previous === 'degraded' && unproven.length > 0) return { state: 'degraded', why: explainSilence(unproven, concern, 'no answer yet') }
   return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer` }
 }
 
-/** Nodes may be silent through no fault of theirs: while nobody leads, or because of others. */
-function whySilent(silent: readonly EndpointId[], concern: Concern, what = 'no answer'): string {
-  const own = `${what} through ${some(silent)}`
-  if (concern.kind === 'none') return concern.settling ?? own
+/** Prefers the mode's own explanation if the silence is not the silent nodes' fault, as during an election. */
+function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, prefix = 'no answer'): string {
+  const message = `${prefix} through ${abbreviateIds(silent)}`
+  if (concern.kind === 'none') return concern.settling ?? message
   if (concern.kind === 'unclear') return concern.why
   const { nodes, why } = concern
-  return nodes === undefined || silent.every((id) => nodes.includes(id)) ? own : why
+  return nodes === undefined || silent.every((id) => nodes.includes(id)) ? message : why
 }
 
-/** What the probe and the prediction need to know of a cluster. */
-export interface HealthSubject {
+/** The view of a cluster that the probe and the health prediction need. */
+export interface MonitoredCluster {
   readonly ids: readonly EndpointId[]
   views(): NodeView[]
-  /** Processes beside the nodes: a mode's prediction may ask whether they are up. */
   helperViews(): NodeView[]
   lostDisk(id: EndpointId): boolean
-  /** A clock or disk rule is in force on some node. */
+  /** Whether any node has a clock or disk fault. */
   readonly bent: boolean
 }
 
-/** The network's half of the faults in force (net/plan.ts). */
+/** The active network faults, as the fault plan provides them. */
 export interface NetworkFaults {
-  open(from: EndpointId, to: EndpointId): boolean
-  linked(a: EndpointId, b: EndpointId): boolean
-  readonly bent: boolean
+  isOpen(from: EndpointId, to: EndpointId): boolean
+  isLinked(a: EndpointId, b: EndpointId): boolean
+  readonly isImpaired: boolean
 }
 
-/** The helpers that clients go through: who serves others may be down, and nobody outside notices. */
-export function inPath(mode: Pick<Mode, 'helperKinds'>, cluster: Pick<HealthSubject, 'helperViews'>): readonly NodeView[] {
-  return cluster.helperViews().filter(({ id }) => kindOf(mode, id)?.inPath === true)
+/** Returns the helpers that proxy client requests. Clients do not directly notice an outage of other helpers. */
+export function proxyHelpers(mode: Pick<Mode, 'helperKinds'>, cluster: Pick<MonitoredCluster, 'helperViews'>): readonly NodeView[] {
+  return cluster.helperViews().filter(({ id }) => helperKindOf(mode, id)?.inRequestPath === true)
 }
 
-export function faultView(cluster: HealthSubject, network: NetworkFaults, settings: Settings): FaultView {
+export function faultView(cluster: MonitoredCluster, network: NetworkFaults, settings: Settings): FaultView {
   const nodes = cluster.views()
   const processes = [...nodes, ...cluster.helperViews()]
   const up = new Set(processes.flatMap(({ id, state }) => (state === 'live' && !cluster.lostDisk(id) ? [id] : [])))
@@ -105,46 +103,43 @@ export function faultView(cluster: HealthSubject, network: NetworkFaults, settin
     settings,
     nodes,
     helpersDown: helpersDown(cluster),
-    up: (id) => up.has(id),
-    open: (from, to) => network.open(from, to),
-    linked: (a, b) => network.linked(a, b),
-    bent: network.bent || cluster.bent,
+    isUp: (id) => up.has(id),
+    isOpen: (from, to) => network.isOpen(from, to),
+    isLinked: (a, b) => network.isLinked(a, b),
+    isImpaired: network.isImpaired || cluster.bent,
   }
 }
 
-export function helpersDown(cluster: HealthSubject): readonly EndpointId[] {
+export function helpersDown(cluster: MonitoredCluster): readonly EndpointId[] {
   return cluster.helperViews().flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
 }
 
-/**
- * Reports once when the cluster does worse than the faults allow, for longer than a bound: unhealthy in fact while the
- * prediction, being certain, says otherwise.
- */
-export class Contradiction {
+/** Reports once when the cluster stays unhealthy for longer than a bound, although the active faults certainly allow it to serve. */
+export class UnexpectedOutageDetector {
   readonly #boundMs: number
   #sinceMs: number | null = null
-  #told = false
+  #reported = false
 
   constructor(boundMs: number) {
     this.#boundMs = boundMs
   }
 
-  /** The computer was too busy for a server: what came of that is no fault of the store. */
-  excuse(): void {
+  /** Restarts the timer after a server stalled for lack of CPU, which is not the protocol's fault. */
+  reset(): void {
     this.#sinceMs = null
   }
 
-  /** The finding's text, at the moment it becomes one; else null. */
-  check(nowMs: number, observed: Observation, predicted: PredictedHealth): string | null {
+  /** Returns the finding's text when the bound is first exceeded, and null otherwise. */
+  check(nowMs: number, observed: ObservedHealth, predicted: PredictedHealth): string | null {
     if (observed.state !== 'unhealthy' || predicted.state === 'unhealthy' || predicted.uncertain) {
       this.#sinceMs = null
-      this.#told = false
+      this.#reported = false
       return null
     }
     this.#sinceMs ??= nowMs
     const lastedMs = nowMs - this.#sinceMs
-    if (this.#told || lastedMs < this.#boundMs) return null
-    this.#told = true
+    if (this.#reported || lastedMs < this.#boundMs) return null
+    this.#reported = true
     return `unhealthy for ${(lastedMs / 1000).toFixed(1)} s although ${predicted.state} was predicted (${predicted.why})`
   }
 }

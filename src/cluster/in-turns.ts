@@ -1,15 +1,15 @@
-/** Work that may be done so many at a time; more wait, first come first served. */
-export function inTurns(most: number): <T>(work: () => Promise<T>) => Promise<T> {
+/** Returns a function that runs at most `limit` tasks at a time and queues the rest in FIFO order. */
+export function limitConcurrency(limit: number): <T>(work: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = []
-  let atWork = 0
+  let running = 0
   return async (work) => {
-    if (atWork >= most) await new Promise<void>((resolve) => waiting.push(resolve))
-    else atWork++
+    if (running >= limit) await new Promise<void>((resolve) => waiting.push(resolve))
+    else running++
     try {
       return await work()
     } finally {
       const next = waiting.shift()
-      if (next === undefined) atWork--
+      if (next === undefined) running--
       else next()
     }
   }

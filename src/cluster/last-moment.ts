@@ -1,19 +1,18 @@
-/** No process of the lab's ends without its nodes. */
+/** Kills all node processes when the lab's process exits. */
 
-/** What can be killed without waiting. */
 export interface Killable {
   killAllNow(): void
 }
 
-const atWork = new Set<Killable>()
-const lastMoment = (): void => {
-  for (const cluster of atWork) cluster.killAllNow()
+const openClusters = new Set<Killable>()
+const killAllClusters = (): void => {
+  for (const cluster of openClusters) cluster.killAllNow()
 }
 
-/** One listener for all clusters of this process: Node warns of a leak at the eleventh. */
-export function atExit(cluster: Killable, guarded: boolean): void {
-  if (guarded) atWork.add(cluster)
-  else atWork.delete(cluster)
-  process.off('exit', lastMoment)
-  if (atWork.size > 0) process.on('exit', lastMoment)
+/** All clusters share one exit listener, because Node warns of a leak above ten. */
+export function setKillOnExit(cluster: Killable, enabled: boolean): void {
+  if (enabled) openClusters.add(cluster)
+  else openClusters.delete(cluster)
+  process.off('exit', killAllClusters)
+  if (openClusters.size > 0) process.on('exit', killAllClusters)
 }

@@ -1,33 +1,35 @@
 /**
- * What a run folder says of each process beside its data: `nodes/n3.json`. Whoever opens the cluster again goes on from there, since no two lives of
- * a node may have one number.
+ * The per-process metadata in a run folder (`nodes/n3.json`). A resumed cluster continues from it, so that incarnation numbers are never
+ * reused.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../host/failure.ts'
-import { replaceFile } from '../host/whole-file.ts'
+import { writeFileAtomically } from '../host/whole-file.ts'
 import type { EndpointId } from '../machine/contract.ts'
 
-export interface LifeRecord {
-  /** The number of its newest life, from 1. */
+export interface IncarnationRecord {
+  /** The latest incarnation number, from 1. */
   readonly incarnation: number
-  /** It came to a cluster that ran. */
+  /** Whether the node joined a running cluster. */
   readonly joined: boolean
-  /** It is no member any more. */
+  /** Whether the node was removed from the cluster. */
   readonly left: boolean
-  /** As `Member` has them. */
   readonly lostDisk: boolean
   readonly hasFiles: boolean
 }
 
 const SUFFIX = '.json'
 
-export function keepLifeRecord(runDir: string, id: EndpointId, record: LifeRecord): void {
-  replaceFile(fileOf(runDir, id), `${JSON.stringify(record)}\n`)
+export function saveIncarnationRecord(runDir: string, id: EndpointId, record: IncarnationRecord): void {
+  writeFileAtomically(fileOf(runDir, id), `${JSON.stringify(record)}\n`)
 }
 
-/** Empty for a run of a version that kept none. Throws RangeError, which names the file, where one cannot be understood. */
-export function readLifeRecords(runDir: string): Map<EndpointId, LifeRecord> {
+/**
+ * Returns an empty map for a run folder of an older version without these records. Throws RangeError, naming the file, for a malformed
+ * record.
+ */
+export function readIncarnationRecords(runDir: string): Map<EndpointId, IncarnationRecord> {
   const names = readdirSync(join(runDir, 'nodes')).filter((name) => name.endsWith(SUFFIX))
   return new Map(names.map((name) => name.slice(0, -SUFFIX.length)).map((id) => [id, readRecord(fileOf(runDir, id))]))
 }
@@ -36,14 +38,14 @@ function fileOf(runDir: string, id: EndpointId): string {
   return join(runDir, 'nodes', `${id}${SUFFIX}`)
 }
 
-function readRecord(file: string): LifeRecord {
-  let found: Partial<Record<keyof LifeRecord, unknown>>
+function readRecord(file: string): IncarnationRecord {
+  let parsed: Partial<Record<keyof IncarnationRecord, unknown>>
   try {
-    found = JSON.parse(readFileSync(file, 'utf8'))
+    parsed = JSON.parse(readFileSync(file, 'utf8'))
   } catch (error) {
     throw new RangeError(`${file} cannot be read: ${messageOf(error)}`)
   }
-  const { incarnation, joined, left, lostDisk, hasFiles } = found
+  const { incarnation, joined, left, lostDisk, hasFiles } = parsed
   if (typeof incarnation !== 'number' || !Number.isSafeInteger(incarnation) || incarnation < 0)
     throw new RangeError(`${file} has no number of a life`)
   return { incarnation, joined: joined === true, left: left === true, lostDisk: lostDisk === true, hasFiles: hasFiles === true }

@@ -1,10 +1,10 @@
 /**
- * Commands to one child. A stopped child reads nothing, and what it does not read is buffered in the lab without bound; so
- * while it sleeps only the newest command of each kind is kept, and sent when it wakes.
+ * Queues IPC commands for one child process. A paused child reads nothing, so the pipe's buffer would grow without bound; the mailbox keeps
+ * only the latest command of each kind until the child resumes.
  */
 import type { ToChild } from '../host/ipc.ts'
 
-export class Mailbox {
+export class CommandMailbox {
   readonly #send: (message: ToChild) => void
   readonly #waiting = new Map<string, ToChild>()
   #holding = false
@@ -13,14 +13,14 @@ export class Mailbox {
     this.#send = send
   }
 
-  /** Sends, or keeps the newest of its kind. A question has no use for a late answer and is dropped. */
+  /** Sends the message, or queues it while the child is paused. An inspect query is dropped then, because a late reply is useless. */
   post(message: ToChild): void {
     if (!this.#holding) {
       this.#send(message)
       return
     }
-    const kind = kindOf(message)
-    if (kind !== null) this.#waiting.set(kind, message)
+    const key = coalescingKeyOf(message)
+    if (key !== null) this.#waiting.set(key, message)
   }
 
   hold(): void {
@@ -35,7 +35,7 @@ export class Mailbox {
   }
 }
 
-function kindOf(message: ToChild): string | null {
+function coalescingKeyOf(message: ToChild): string | null {
   switch (message.type) {
     case 'inspect':
       return null

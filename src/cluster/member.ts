@@ -1,55 +1,55 @@
-/** What outlives a node's process: its folder, the count of its lives, and the faults the lab put on its disk and clock. */
+/** The state of a cluster member that outlives its process: its folder, incarnation number, and disk and clock faults. */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EnvironmentFailure, messageOf } from '../host/failure.ts'
-import { type ClockFault, type DiskFault, SOUND_DISK, STEADY_CLOCK } from '../host/ipc.ts'
+import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../host/ipc.ts'
 import { makeFolder } from '../host/make-folder.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { NodeView } from '../modes/mode.ts'
-import { keepLifeRecord, type LifeRecord } from './life-record.ts'
+import { type IncarnationRecord, saveIncarnationRecord } from './life-record.ts'
 import type { NodeExit } from './node-exit.ts'
 import type { NodeProcess } from './node-process.ts'
 
-/** `helper`: a process beside the nodes (`Mode.helperKinds`). */
-export type Role = 'node' | 'helper'
+/** A `helper` is a process beside the nodes, such as a monitor or balancer (`Mode.helperKinds`). */
+export type MemberRole = 'node' | 'helper'
 
 export interface MemberOptions {
   readonly id: EndpointId
-  readonly role: Role
+  readonly role: MemberRole
   readonly hasDisk: boolean
   readonly runDir: string
-  /** What it was in an earlier run, whose data it has. */
-  readonly before?: LifeRecord | undefined
+  /** The member's record from the run that is being resumed. */
+  readonly before?: IncarnationRecord | undefined
 }
 
 export class Member {
   readonly id: EndpointId
-  readonly role: Role
-  /** Where its streams are; null for a helper without a disk. */
+  readonly role: MemberRole
+  /** The folder of the write-ahead log; null for a helper without a disk. */
   readonly dataDir: string | null
   readonly logFile: string
   readonly #runDir: string
   incarnation = 0
-  /** Started to join a cluster that runs: it is none of the first nodes, though it may have been once. */
+  /** Whether the node joined a running cluster instead of starting as an initial member. */
   joined = false
-  /** Wiped, and not let back as if nothing had happened: its votes must not count again until it is removed and added. */
+  /** Whether the disk was wiped, other than with `amnesiac`. The node must not vote until it is removed and added again. */
   lostDisk = false
-  /** Its last life had files, and the lab has not taken them away since. */
+  /** Whether the data folder should hold files: a process has run on it, and the lab has not wiped it since. */
   hasFiles = false
-  /** `disk flip` corrupted its log, and it has not been wiped since. */
+  /** Whether `disk flip` has corrupted the log since the last wipe. */
   hasFlippedBit = false
-  clock: ClockFault = STEADY_CLOCK
-  disk: DiskFault = SOUND_DISK
-  life: NodeProcess | null = null
-  /** How the last life ended, unless the lab killed it. */
+  clock: ClockFault = NO_CLOCK_FAULT
+  disk: DiskFault = NO_DISK_FAULT
+  nodeProcess: NodeProcess | null = null
+  /** The exit of the last process; null if the lab killed it. */
   lastExit: NodeExit | null = null
-  #turn: Promise<unknown> = Promise.resolve()
-  /** What it said last, in this life or the one before. */
+  #commandQueue: Promise<unknown> = Promise.resolve()
+  /** The latest status from this or an earlier incarnation. */
   #lastStatus: unknown = null
-  /** The life whose words no longer tell what is on the disk. */
-  #disowned: NodeProcess | null = null
+  /** The process whose status no longer describes the disk, after a wipe or power failure. */
+  #discardedProcess: NodeProcess | null = null
 
-  /** Makes the folders `data/ID` (where it has a disk) and `nodes` in the run folder. Throws EnvironmentFailure when it may not. */
+  /** Creates `nodes` and, for a member with a disk, `data/ID` in the run folder. Throws EnvironmentFailure. */
   constructor({ id, role, hasDisk, runDir, before }: MemberOptions) {
     this.id = id
     this.role = role
@@ -69,32 +69,32 @@ export class Member {
     this.hasFiles = before.hasFiles
   }
 
-  /** For whoever opens the cluster again; from a folder that was removed nobody will. Throws EnvironmentFailure. */
-  keep({ left = false }: { readonly left?: boolean } = {}): void {
+  /** Saves the incarnation record for a later resume, unless the run folder was deleted. Throws EnvironmentFailure. */
+  saveRecord({ left = false }: { readonly left?: boolean } = {}): void {
     if (!existsSync(dirname(this.logFile))) return
     const { incarnation, joined, lostDisk, hasFiles } = this
     try {
-      keepLifeRecord(this.#runDir, this.id, { incarnation, joined, left, lostDisk, hasFiles })
+      saveIncarnationRecord(this.#runDir, this.id, { incarnation, joined, left, lostDisk, hasFiles })
     } catch (error) {
       throw new EnvironmentFailure(`cannot write the run folder ${this.#runDir}: ${messageOf(error)}`, error)
     }
   }
 
-  /** Into a cluster that runs. Of an earlier time in it only the folder and the count of lives are left. */
-  comeLater(): void {
+  /** Prepares the member to join a running cluster. Only its folder and incarnation number carry over from an earlier membership. */
+  resetForJoin(): void {
     this.joined = true
     this.lostDisk = false
     this.hasFiles = false
-    this.clock = STEADY_CLOCK
-    this.disk = SOUND_DISK
-    this.life = null
+    this.clock = NO_CLOCK_FAULT
+    this.disk = NO_DISK_FAULT
+    this.nodeProcess = null
     this.lastExit = null
-    this.disown()
+    this.discardLastStatus()
   }
 
   get state(): NodeView['state'] {
-    if (this.life === null) return 'dead'
-    return this.life.state === 'starting' ? 'restarting' : this.life.state
+    if (this.nodeProcess === null) return 'dead'
+    return this.nodeProcess.state === 'starting' ? 'restarting' : this.nodeProcess.state
   }
 
   get bent(): boolean {
@@ -103,27 +103,27 @@ export class Member {
   }
 
   view(): NodeView {
-    const heard = this.state === 'live' || this.state === 'asleep' ? (this.life?.heard ?? null) : null
-    if (this.life !== this.#disowned) this.#lastStatus = this.life?.heard?.status ?? this.#lastStatus
+    const report = this.state === 'live' || this.state === 'asleep' ? (this.nodeProcess?.lastReport ?? null) : null
+    if (this.nodeProcess !== this.#discardedProcess) this.#lastStatus = this.nodeProcess?.lastReport?.status ?? this.#lastStatus
     return {
       id: this.id,
       state: this.state,
-      status: heard?.status ?? null,
-      statusAgeMs: heard === null ? Number.POSITIVE_INFINITY : performance.now() - heard.atMs,
-      ...(heard === null && this.#lastStatus !== null ? { lastStatus: this.#lastStatus } : {}),
+      status: report?.status ?? null,
+      statusAgeMs: report === null ? Number.POSITIVE_INFINITY : performance.now() - report.atMs,
+      ...(report === null && this.#lastStatus !== null ? { lastStatus: this.#lastStatus } : {}),
     }
   }
 
-  /** Its disk may hold less than what it spoke of. */
-  disown(): void {
-    this.#disowned = this.life
+  /** Forgets the last status, because the disk may have lost data since. */
+  discardLastStatus(): void {
+    this.#discardedProcess = this.nodeProcess
     this.#lastStatus = null
   }
 
-  /** Commands that change the process run one after another: a restart that meets a kill must not leave two processes. */
-  alone<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#turn.then(work)
-    this.#turn = turn.catch(() => {})
-    return turn
+  /** Serializes commands that change the process, so that a concurrent restart and kill cannot leave two processes. */
+  runExclusive<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#commandQueue.then(work)
+    this.#commandQueue = result.catch(() => {})
+    return result
   }
 }

@@ -1,23 +1,23 @@
-/** Why a node's process ended, from its exit and from what it wrote last. */
-import { tail } from './tail.ts'
+/** Determines why a node's process ended, from its exit status and its last output. */
+import { readFileTail } from './tail.ts'
 
 export interface NodeExit {
-  /** `killed` by the lab; `halted` by its own decision, with its last word; `crashed` otherwise. */
+  /** `killed` by the lab, `halted` deliberately by the node itself, or `crashed`. */
   readonly reason: 'killed' | 'halted' | 'crashed'
   readonly why: string
 }
 
-/** How a node process says that it halted on purpose; the reason comes over IPC. */
+/** The exit code of a node that halts deliberately. The reason is sent over IPC. */
 export const HALT_CODE = 70
 
-export function crashed(code: number | null, signal: NodeJS.Signals | null, complaint: string | null): NodeExit {
+export function crashExit(code: number | null, signal: NodeJS.Signals | null, errorLine: string | null): NodeExit {
   const how = signal === null ? `exit code ${code}` : `signal ${signal}`
-  return { reason: 'crashed', why: complaint === null ? how : `${how}: ${complaint}` }
+  return { reason: 'crashed', why: errorLine === null ? how : `${how}: ${errorLine}` }
 }
 
-/** The line of a life's stderr that most likely says what went wrong; its lines begin at `start`. */
-export function complaintIn(logFile: string, start: number): string | null {
-  const lines = tail(logFile, 4_096, start).trim().split('\n')
+/** Returns the log line that most likely states the error, searching from byte offset `start`. */
+export function findErrorLine(logFile: string, start: number): string | null {
+  const lines = readFileTail(logFile, 4_096, start).trim().split('\n')
   const line = lines.find((text) => /^\w*(Error|Failed)\b/.test(text)) ?? lines.at(-1)
   return line === undefined || line === '' ? null : line.trim()
 }

@@ -1,54 +1,54 @@
 /**
- * One life of one node: a process from spawn to exit. A restart is a new NodeProcess, so nothing a dead process still had to
- * say can be taken for the word of its successor.
+ * One incarnation of a node: a process from spawn to exit. A restart creates a new NodeProcess, so late messages from a dead process cannot
+ * be attributed to its successor.
  */
 import { closeSync, existsSync, fstatSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { EnvironmentFailure, messageOf, NodeDidNotStart, reasonOf } from '../host/failure.ts'
-import type { FromChild, HostStatus, KeyCopy, NodeConfig, ToChild } from '../host/ipc.ts'
+import { EnvironmentFailure, messageOf, NodeDidNotStart, systemReasonOf } from '../host/failure.ts'
+import type { FromChild, HostStatus, NodeConfig, ToChild, WatchedKey } from '../host/ipc.ts'
 import { processStat } from '../host/proc.ts'
 import type { EndpointId, MachineEvent, ProcessQuery } from '../machine/contract.ts'
 import { type Deferred, deferred } from './deferred.ts'
-import { Mailbox } from './mailbox.ts'
-import { complaintIn, crashed, HALT_CODE, type NodeExit } from './node-exit.ts'
-import { patience } from './patience.ts'
+import { CommandMailbox } from './mailbox.ts'
+import { crashExit, findErrorLine, HALT_CODE, type NodeExit } from './node-exit.ts'
+import { setStallAwareTimeout } from './patience.ts'
 import type { StartedProcess, StartProcess } from './start-process.ts'
-import type { Watchdog } from './watchdog.ts'
+import type { OrphanWatchdog } from './watchdog.ts'
 
-export type LifeState = 'starting' | 'live' | 'asleep' | 'dead'
+export type NodeProcessState = 'starting' | 'live' | 'asleep' | 'dead'
 
 export interface NodeProcessOptions {
   readonly config: NodeConfig
   /** Program and arguments; the config is added as the last argument. */
   readonly command: readonly string[]
-  /** Receives what the process writes to stdout and stderr. */
+  /** The file that receives the process's stdout and stderr. */
   readonly logFile: string
   readonly start: StartProcess
-  readonly watchdog: Watchdog
+  readonly watchdog: OrphanWatchdog
   onEvents(events: readonly MachineEvent[]): void
-  /** At the very exit, before its reason is known: its port may be used again from now on. */
+  /** Called on exit, before the reason is known. The process's port may be reused from then on. */
   onGone(): void
   onExit(exit: NodeExit): void
 }
 
-/** The last status a process sent, and when (performance.now() time). */
-export interface HeardStatus {
+/** The last status that a process sent, and its arrival time (`performance.now()`). */
+export interface StatusReport {
   readonly status: unknown
-  /** Null until the node told it in its turn. */
+  /** The process metrics; null until the first periodic status report. */
   readonly host: HostStatus | null
   readonly atMs: number
-  /** Of the key that it watches. */
-  readonly copy: KeyCopy | null
+  /** The node's replica of the watched key. */
+  readonly copy: WatchedKey | null
 }
 
 const BIND_TIMEOUT_MS = 10_000
 const STOP_TIMEOUT_MS = 1_000
-/** How a launcher before the node says that it could not start it. */
-const NOT_STARTED: readonly (number | null)[] = [126, 127]
-/** The last messages of a process may be read after its exit is seen. */
-const LAST_WORD_MS = 250
-/** Inspections waiting for an answer; more are answered null at once. */
+/** The exit codes with which a wrapper such as `setpriv` reports that it could not exec the node. */
+const EXEC_FAILURE_CODES: readonly (number | null)[] = [126, 127]
+/** How long to wait for the halt reason, since IPC messages may arrive after the exit event. */
+const HALT_REASON_TIMEOUT_MS = 250
+/** Limit on pending inspect queries. Further queries return null at once. */
 const MAX_INSPECTIONS = 64
 
 export class NodeProcess {
@@ -56,21 +56,21 @@ export class NodeProcess {
   readonly incarnation: number
   readonly #options: NodeProcessOptions
   readonly #child: StartedProcess
-  readonly #mailbox = new Mailbox((message) => this.#send(message))
+  readonly #mailbox = new CommandMailbox((message) => this.#send(message))
   readonly #bound: Deferred<number> = deferred()
   readonly #gone: Deferred<void> = deferred()
   readonly #ended: Deferred<NodeExit> = deferred()
   readonly #inspections = new Map<number, (answer: unknown) => void>()
   #nextInspection = 1
-  /** Where this life's lines begin in the log file. */
+  /** The offset in the log file at which this incarnation's output begins. */
   #logStart = 0
-  #state: LifeState = 'starting'
+  #state: NodeProcessState = 'starting'
   #killed = false
-  #wokeAtMs = Number.NEGATIVE_INFINITY
-  #lastWord: string | null = null
-  #heard: HeardStatus | null = null
+  #resumedAtMs = Number.NEGATIVE_INFINITY
+  #haltReason: string | null = null
+  #lastReport: StatusReport | null = null
 
-  /** Spawns at once. Throws EnvironmentFailure when the system refuses. */
+  /** Spawns the process. Throws EnvironmentFailure on a system error. */
   constructor(options: NodeProcessOptions) {
     this.#options = options
     this.id = options.config.id
@@ -78,31 +78,33 @@ export class NodeProcess {
     this.#child = this.#spawn()
   }
 
-  get state(): LifeState {
+  get state(): NodeProcessState {
     return this.#state
   }
 
-  /** Undefined only when the spawn failed. */
+  /** The process id; undefined only if the spawn failed. */
   get pid(): number | undefined {
     return this.#child.pid
   }
 
-  /** The last status this life sent; null before the first. */
-  get heard(): HeardStatus | null {
-    return this.#heard
+  get lastReport(): StatusReport | null {
+    return this.#lastReport
   }
 
-  /** When it last woke (performance.now() time); minus infinity for never. Explains a stall that it reports. */
-  get wokeAtMs(): number {
-    return this.#wokeAtMs
+  /** When the process was last resumed (`performance.now()`); -Infinity if never. */
+  get resumedAtMs(): number {
+    return this.#resumedAtMs
   }
 
-  /** Resolves when the process is gone and why is known. Never rejects. */
+  /** Resolves when the process has exited and the reason is known. Never rejects. */
   get exited(): Promise<NodeExit> {
     return this.#ended.promise
   }
 
-  /** The real port. Rejects with NodeDidNotStart when the process ends first or says nothing, EnvironmentFailure when it never was. */
+  /**
+   * Resolves to the node's real port. Rejects with NodeDidNotStart if it exits or times out first, and with EnvironmentFailure if the spawn
+   * failed.
+   */
   async bound(): Promise<number> {
     const timer = setTimeout(
       () => this.#bound.reject(new NodeDidNotStart(this.id, `no word from it in ${BIND_TIMEOUT_MS / 1000} s`)),
@@ -121,31 +123,31 @@ export class NodeProcess {
     this.post({ type: 'go', addresses })
   }
 
-  /** A command. To a sleeping process the newest of each kind is kept until it wakes; to a dead one nothing is sent. */
+  /** Sends a command. Commands to a paused process are queued, and those to a dead one are dropped. */
   post(message: ToChild): void {
     if (this.#state !== 'dead') this.#mailbox.post(message)
   }
 
-  /** The machine's answer; null when it does not come in time, sleeps, or is dead. */
+  /** Queries the node's state machine. Returns null on timeout, or if the process is paused or dead. */
   async inspect(query: ProcessQuery, timeoutMs: number): Promise<unknown> {
     if (this.#state !== 'live' || this.#inspections.size >= MAX_INSPECTIONS) return null
     const id = this.#nextInspection++
     const answer = new Promise<unknown>((resolve) => this.#inspections.set(id, resolve))
-    const callOff = patience(timeoutMs, () => this.#answer(id, null))
+    const cancelTimeout = setStallAwareTimeout(timeoutMs, () => this.#resolveInspection(id, null))
     this.post({ type: 'inspect', id, query })
     const value = await answer
-    callOff()
+    cancelTimeout()
     return value
   }
 
-  /** A status that was asked for just now, rather than told in its turn. */
+  /** Fetches the status now, without waiting for the periodic report. */
   async refresh(timeoutMs: number): Promise<void> {
     const status = await this.inspect({ what: 'status' }, timeoutMs)
     if (status !== null && this.#state === 'live')
-      this.#heard = { status, host: this.#heard?.host ?? null, atMs: performance.now(), copy: this.#heard?.copy ?? null }
+      this.#lastReport = { status, host: this.#lastReport?.host ?? null, atMs: performance.now(), copy: this.#lastReport?.copy ?? null }
   }
 
-  /** SIGKILL, which also ends a stopped or busy process. Resolves when the exit has been seen. */
+  /** Sends SIGKILL, which also ends a paused or busy process, and waits for the exit. */
   async kill(): Promise<void> {
     if (this.#state === 'dead') return
     this.#killed = true
@@ -153,21 +155,21 @@ export class NodeProcess {
     await this.#gone.promise
   }
 
-  /** SIGKILL without waiting, for the last moment of the lab. */
+  /** Sends SIGKILL without waiting. Used by the exit handler. */
   killNow(): void {
     this.#killed = true
     if (this.#state !== 'dead') this.#child.kill('SIGKILL')
   }
 
-  /** SIGSTOP. Resolves when the system says it is stopped; where it does not say, when the signal has had time to act. */
-  async sleep(): Promise<void> {
+  /** Sends SIGSTOP and waits until /proc shows the process as stopped. Without /proc, waits a few milliseconds. */
+  async pause(): Promise<void> {
     const pid = this.pid
     if (this.#state !== 'live' || pid === undefined) return
     this.#state = 'asleep'
     this.#mailbox.hold()
     this.#child.kill('SIGSTOP')
     const limit = performance.now() + STOP_TIMEOUT_MS
-    while (this.#sleeping() && performance.now() < limit) {
+    while (this.#isPaused() && performance.now() < limit) {
       const state = processStat(pid)?.state ?? null
       if (state === 'T' || state === 't') return
       await pause(state === null ? 5 : 1)
@@ -175,16 +177,16 @@ export class NodeProcess {
     }
   }
 
-  /** SIGCONT, then the commands that waited. */
-  wake(): void {
+  /** Sends SIGCONT, and then the queued commands. */
+  resume(): void {
     if (this.#state !== 'asleep') return
     this.#state = 'live'
-    this.#wokeAtMs = performance.now()
+    this.#resumedAtMs = performance.now()
     this.#child.kill('SIGCONT')
     this.#mailbox.release()
   }
 
-  #sleeping(): boolean {
+  #isPaused(): boolean {
     return this.#state === 'asleep'
   }
 
@@ -196,69 +198,69 @@ export class NodeProcess {
       this.#logStart = fstatSync(log).size
     } catch (error) {
       const folder = dirname(this.#options.logFile)
-      const why = existsSync(folder) ? reasonOf(error) : `${folder} was removed while the lab ran`
+      const why = existsSync(folder) ? systemReasonOf(error) : `${folder} was removed while the lab ran`
       throw new EnvironmentFailure(`cannot write the log of ${this.id}: ${why}`, error)
     }
     const child = this.#options.start([program, ...args, JSON.stringify(this.#options.config)], {
-      // A session of its own: ctrl-C at the lab's terminal does not reach the node.
+      // A separate session keeps Ctrl-C in the lab's terminal from reaching the node.
       detached: true,
       stdio: ['ignore', log, log, 'ipc'],
       env: nodeEnvironment(),
     })
     closeSync(log)
-    if (child.pid === undefined) void child.then(({ cause }) => this.#neverWas(cause))
+    if (child.pid === undefined) void child.then(({ cause }) => this.#onSpawnFailure(cause))
     else this.#options.watchdog.add(child.pid)
     this.#listen(child)
     return child
   }
 
-  #neverWas(cause: unknown): void {
+  #onSpawnFailure(cause: unknown): void {
     this.#bound.reject(new EnvironmentFailure(`cannot start ${this.id}: ${messageOf(cause)}`, cause))
-    this.#leave()
-    this.#end({ reason: 'crashed', why: messageOf(cause) })
+    this.#markDead()
+    this.#reportExit({ reason: 'crashed', why: messageOf(cause) })
   }
 
   #listen(child: StartedProcess): void {
     child.on('message', (message) => this.#receive(message as FromChild))
     child.once('exit', (code, signal) => {
-      if (NOT_STARTED.includes(code))
-        this.#bound.reject(new EnvironmentFailure(`cannot start ${this.id}: ${this.#complaint() ?? `exit code ${code}`}`))
-      this.#leave()
-      if (code !== HALT_CODE || this.#lastWord !== null) {
-        this.#end(this.#judge(code, signal))
+      if (EXEC_FAILURE_CODES.includes(code))
+        this.#bound.reject(new EnvironmentFailure(`cannot start ${this.id}: ${this.#errorLine() ?? `exit code ${code}`}`))
+      this.#markDead()
+      if (code !== HALT_CODE || this.#haltReason !== null) {
+        this.#reportExit(this.#classifyExit(code, signal))
         return
       }
-      const timer = setTimeout(() => this.#end(this.#judge(code, signal)), LAST_WORD_MS)
+      const timer = setTimeout(() => this.#reportExit(this.#classifyExit(code, signal)), HALT_REASON_TIMEOUT_MS)
       child.once('disconnect', () => {
         clearTimeout(timer)
-        this.#end(this.#judge(code, signal))
+        this.#reportExit(this.#classifyExit(code, signal))
       })
     })
   }
 
-  /** The process is gone: nothing may wait for it any more. */
-  #leave(): void {
+  /** Marks the process as dead and releases all callers that wait for it. */
+  #markDead(): void {
     this.#state = 'dead'
     if (this.pid !== undefined) this.#options.watchdog.remove(this.pid)
-    for (const id of [...this.#inspections.keys()]) this.#answer(id, null)
+    for (const id of [...this.#inspections.keys()]) this.#resolveInspection(id, null)
     this.#options.onGone()
     this.#gone.resolve()
   }
 
-  #end(exit: NodeExit): void {
+  #reportExit(exit: NodeExit): void {
     this.#bound.reject(new NodeDidNotStart(this.id, exit.why))
     this.#ended.resolve(exit)
     this.#options.onExit(exit)
   }
 
-  #judge(code: number | null, signal: NodeJS.Signals | null): NodeExit {
+  #classifyExit(code: number | null, signal: NodeJS.Signals | null): NodeExit {
     if (this.#killed) return { reason: 'killed', why: 'killed by the lab' }
-    if (code === HALT_CODE) return { reason: 'halted', why: this.#lastWord ?? 'halted without a reason' }
-    return crashed(code, signal, this.#complaint())
+    if (code === HALT_CODE) return { reason: 'halted', why: this.#haltReason ?? 'halted without a reason' }
+    return crashExit(code, signal, this.#errorLine())
   }
 
-  #complaint(): string | null {
-    return complaintIn(this.#options.logFile, this.#logStart)
+  #errorLine(): string | null {
+    return findErrorLine(this.#options.logFile, this.#logStart)
   }
 
   #receive(message: FromChild): void {
@@ -267,20 +269,20 @@ export class NodeProcess {
         this.#bound.resolve(message.port)
         return
       case 'status':
-        this.#heard = { status: message.status, host: message.host, atMs: performance.now(), copy: message.copy ?? null }
+        this.#lastReport = { status: message.status, host: message.host, atMs: performance.now(), copy: message.copy ?? null }
         return
       case 'events':
         this.#options.onEvents(message.events)
         return
       case 'inspected':
-        this.#answer(message.id, message.answer)
+        this.#resolveInspection(message.id, message.answer)
         return
       case 'halt':
-        this.#lastWord = message.reason
+        this.#haltReason = message.reason
     }
   }
 
-  #answer(id: number, answer: unknown): void {
+  #resolveInspection(id: number, answer: unknown): void {
     const resolve = this.#inspections.get(id)
     if (resolve === undefined) return
     this.#inspections.delete(id)
@@ -288,14 +290,14 @@ export class NodeProcess {
   }
 
   #send(message: ToChild): void {
-    // The channel may close between any two turns; the exit tells what happened, so a refused command says nothing more.
+    // Ignore send errors: the channel can close at any time, and the exit event reports why.
     if (this.#child.connected) this.#child.send(message, () => {})
   }
 }
 
 /**
- * The lab's own debugger, hooks and coverage must not start inside every node. Nor does a node speak TLS: with the extra certificates that
- * schools and companies set for their proxies, Node 20 reads all certificates at its start, which takes twice as long as the start itself.
+ * Keeps the lab's debugger, hooks and coverage out of the nodes. Also drops NODE_EXTRA_CA_CERTS: nodes use no TLS, and with it Node 20
+ * loads all certificates at startup, which takes twice as long as the startup itself.
  */
 function nodeEnvironment(): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, NODE_EXTRA_CA_CERTS: _certificates, ...rest } = process.env

@@ -1,24 +1,24 @@
 /**
- * How long an answer is waited for, in time that this process itself ran. After a stall Node fires timers before it reads what came meanwhile:
- * whoever counted by the clock would take a node for silent whose answer is waiting in the pipe.
+ * A timeout that restarts if this process stalled. After a stall Node fires timers before it reads pending I/O, so a plain timeout would
+ * expire while the reply is waiting in the pipe.
  */
 
-/** A timer that fires this much late was held up by a stall. Milliseconds. */
-const LATE_MS = 50
-/** A machine that never runs for long in one piece must not make anybody wait for ever. */
-const MOST_STALLS = 20
+/** A timer that fires this much too late indicates a stall. */
+const STALL_THRESHOLD_MS = 50
+/** Limits the restarts, so that the timeout also expires on a machine that stalls constantly. */
+const MAX_STALLS = 20
 
-/** Runs `giveUp` after `ms`, counted anew after each stall. The function returned calls it off. */
-export function patience(ms: number, giveUp: () => void): () => void {
+/** Calls `onTimeout` after `ms` without a stall. Returns a function that cancels the timeout. */
+export function setStallAwareTimeout(ms: number, onTimeout: () => void): () => void {
   let stalls = 0
   let timer: NodeJS.Timeout | null = null
-  const wait = (): void => {
+  const arm = (): void => {
     const dueMs = performance.now() + ms
     timer = setTimeout(() => {
-      if (performance.now() - dueMs > LATE_MS && stalls++ < MOST_STALLS) wait()
-      else giveUp()
+      if (performance.now() - dueMs > STALL_THRESHOLD_MS && stalls++ < MAX_STALLS) arm()
+      else onTimeout()
     }, ms)
   }
-  wait()
+  arm()
   return () => clearTimeout(timer ?? undefined)
 }

@@ -1,32 +1,32 @@
 /**
- * The probe's machine: one client of the mode for each node, behind one endpoint, so that a probe which waits for a sleeping
- * node holds up none of the others. An answer belongs to the client of the node it came from. Pure.
+ * The state machine of the health probe. It runs one client of the mode per node behind a single endpoint, so that a paused node does not
+ * delay the probes of others. Replies are routed by their sender.
  */
 import type { EndpointId, Input, Machine, Output, StepInput } from '../machine/contract.ts'
 import { emptyOutput } from '../machine/contract.ts'
 import { isHelper, PROBE } from '../machine/ids.ts'
-import { seeded } from '../machine/random.ts'
+import { seededRandom } from '../machine/random.ts'
 import type { Mode, Settings } from '../modes/mode.ts'
 
 export interface ProbeMachineOptions {
   readonly mode: Mode
-  /** Nodes, and helpers that clients go through. */
+  /** The nodes and proxy helpers to probe. */
   readonly endpoints: readonly EndpointId[]
   readonly settings: Settings
   readonly seed: string
 }
 
-interface Lane {
+interface NodeClient {
   readonly machine: Machine
   deadlineUs: number
   started: boolean
 }
 
-/** Operations must be pinned with `via` and their ids unique over all nodes. */
+/** Each operation must name its target in `via`, and have an id that is unique across all targets. */
 export class ProbeMachine implements Machine {
   readonly #options: ProbeMachineOptions
-  readonly #lanes = new Map<EndpointId, Lane>()
-  /** The first input of a life, which lanes that come later begin with too. */
+  readonly #clients = new Map<EndpointId, NodeClient>()
+  /** The `start` input, which is replayed to clients that are added later. */
   #start: Input | null = null
 
   constructor(options: ProbeMachineOptions) {
@@ -34,43 +34,43 @@ export class ProbeMachine implements Machine {
     this.watch(options.endpoints)
   }
 
-  /** These are asked from now on and no others: what is asked of one that left is never answered. */
+  /** Replaces the set of probed endpoints. Pending probes of a removed endpoint never complete. */
   watch(endpoints: readonly EndpointId[]): void {
     const { mode, settings, seed } = this.#options
     const nodes = endpoints.filter((id) => !isHelper(id))
-    for (const node of this.#lanes.keys()) if (!endpoints.includes(node)) this.#lanes.delete(node)
+    for (const node of this.#clients.keys()) if (!endpoints.includes(node)) this.#clients.delete(node)
     for (const node of endpoints) {
-      if (this.#lanes.has(node)) continue
-      const random = seeded(`${seed}/${PROBE}/${node}`)
+      if (this.#clients.has(node)) continue
+      const random = seededRandom(`${seed}/${PROBE}/${node}`)
       const machine = mode.createClient({ id: PROBE, nodes, settings, random })
-      this.#lanes.set(node, { machine, deadlineUs: Number.POSITIVE_INFINITY, started: false })
+      this.#clients.set(node, { machine, deadlineUs: Number.POSITIVE_INFINITY, started: false })
     }
   }
 
   step(input: StepInput): Output {
-    const all = emptyOutput()
+    const merged = emptyOutput()
     this.#start ??= input.inputs.find(({ kind }) => kind === 'start') ?? null
-    for (const [node, lane] of this.#lanes) {
-      const mine = input.inputs.filter((one) => isFor(node, one) && (one.kind !== 'tick' || lane.deadlineUs <= input.nowUs))
-      const inputs = lane.started || this.#start === null || mine.includes(this.#start) ? mine : [this.#start, ...mine]
-      lane.started = this.#start !== null
+    for (const [node, client] of this.#clients) {
+      const relevant = input.inputs.filter((item) => isInputFor(node, item) && (item.kind !== 'tick' || client.deadlineUs <= input.nowUs))
+      const inputs = client.started || this.#start === null || relevant.includes(this.#start) ? relevant : [this.#start, ...relevant]
+      client.started = this.#start !== null
       if (inputs.length > 0) {
-        const output = lane.machine.step({ ...input, inputs })
-        all.send.push(...output.send)
-        all.results.push(...output.results)
-        lane.deadlineUs = output.deadlineUs
+        const output = client.machine.step({ ...input, inputs })
+        merged.send.push(...output.send)
+        merged.results.push(...output.results)
+        client.deadlineUs = output.deadlineUs
       }
-      all.deadlineUs = Math.min(all.deadlineUs, lane.deadlineUs)
+      merged.deadlineUs = Math.min(merged.deadlineUs, client.deadlineUs)
     }
-    return all
+    return merged
   }
 
   inspect(): unknown {
-    return { nodes: [...this.#lanes.keys()] }
+    return { nodes: [...this.#clients.keys()] }
   }
 }
 
-function isFor(node: EndpointId, input: Input): boolean {
+function isInputFor(node: EndpointId, input: Input): boolean {
   switch (input.kind) {
     case 'message':
       return input.from === node

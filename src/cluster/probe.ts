@@ -1,70 +1,68 @@
 /**
- * The probe asks one node in turn for a key that nobody writes; no partition cuts it and no history records it. It remembers who answered when,
- * and judges nothing.
+ * The health probe: reads an unused key through each node in round-robin order, and records when each replied. Probes bypass network
+ * partitions and do not appear in the history.
  */
 import { ClientEndpoint, type ClientEndpointOptions } from '../client/client-endpoint.ts'
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
 import { isHelper, PROBE, PROBE_KEY } from '../machine/ids.ts'
 import type { Mode, Settings } from '../modes/mode.ts'
-import { type HealthSubject, inPath, SHORTEST_TURN_MS } from './health-rules.ts'
+import { MIN_PROBE_INTERVAL_MS, type MonitoredCluster, proxyHelpers } from './health-rules.ts'
 import { ProbeMachine } from './probe-machine.ts'
 
 export interface ProbeOptions {
   readonly mode: Mode
-  /** Read anew for each question: `set` may have changed them. */
+  /** The mode's settings, read for each probe because `set` may change them. */
   readonly settings: Settings
   readonly seed: string
   readonly runId: number
-  readonly cluster: HealthSubject
+  readonly cluster: MonitoredCluster
   readonly connect: ClientEndpointOptions['connect']
 }
 
 export interface ProbeListener {
-  /** A node answered or failed to, or was asked in its turn: it is time to judge. */
-  onHeard(): void
-  /** No answer will come any more. */
+  /** Called after each probe result and timer tick, so that health can be re-evaluated. */
+  onProgress(): void
+  /** Called if the probe's endpoint fails. No results follow. */
   onFailure(why: string): void
 }
 
 /**
- * A round of all nodes takes 1.5 s at most, so that within the 2 s an answer counts each node is asked again; where there are so many
- * that the probe would take the machine for itself, longer.
+ * A round over all nodes takes at most 1.5 s, so that each is probed again within the 2 s reply window. Very large clusters take longer, to
+ * limit the load.
  */
-const LONGEST_TURN_MS = 250
+const MAX_PROBE_INTERVAL_MS = 250
 const ROUND_MS = 1_500
-/** So many nodes are no burden. */
-export const FEW = 16
-/** Nodes that are asked at the same moment, after a change; the others follow one after another. */
-const AT_ONCE = FEW
+/** Up to this many nodes, the cost of probing and predicting is negligible. */
+export const SMALL_CLUSTER_NODES = 16
+/** Number of nodes probed at once after a fault. The others follow one by one. */
+const MAX_PROBE_BURST = SMALL_CLUSTER_NODES
 /**
- * Of nodes whose last probe failed so many are asked at the same time. A probe that waits makes a coordinator ask others again and
- * again: were a hundred slow nodes all asked, they would be slow because they are asked.
+ * Limit on concurrent probes of failing nodes. A pending probe makes its coordinator retry, so probing a hundred slow nodes would keep them
+ * slow.
  */
-const FAILING_AT_ONCE = 8
-/** Of the nodes that are asked out of turn, one in so many milliseconds. */
-const URGENT_MS = 30
+const MAX_FAILING_PROBES = 8
+/** Average interval between extra probes of failing or unconfirmed nodes. */
+const URGENT_INTERVAL_MS = 30
 const PROBE_TIMEOUT_MS = 1_500
-/** Who can answer a probe after a change has done it by then, unless its links are slow. */
+/** A healthy node replies to a probe within this time after a fault, unless its links are slow. */
 const GRACE_MS = 500
 
-export class Probe {
+export class HealthProbe {
   readonly #options: ProbeOptions
   readonly #listener: ProbeListener
   readonly #answeredMs = new Map<EndpointId, number>()
-  /** When the probe was asked that each node answered last. */
-  readonly #provenMs = new Map<EndpointId, number>()
-  /** Probes under way, by operation. */
-  readonly #asked = new Map<number, { readonly node: EndpointId; readonly atMs: number }>()
-  /** When each node was asked last. */
-  readonly #askedMs = new Map<EndpointId, number>()
-  /** Nodes whose last probe failed: they are asked out of turn, so that the return of health shows soon. */
+  /** The send time of the last probe that each node answered. */
+  readonly #answeredProbeSentMs = new Map<EndpointId, number>()
+  readonly #pending = new Map<number, { readonly node: EndpointId; readonly atMs: number }>()
+  readonly #lastSentMs = new Map<EndpointId, number>()
+  /** Nodes whose last probe failed. They get extra probes, so that recovery is detected quickly. */
   readonly #failing = new Set<EndpointId>()
   readonly #machine: ProbeMachine
   #endpoint: ClientEndpoint | null = null
   #timer: NodeJS.Timeout | null = null
   #nextId = 1
-  #turn = 0
-  /** Whom it asks: the cluster's nodes, as they were last looked at, and what clients go through. */
+  #roundRobinIndex = 0
+  /** The probed endpoints: the cluster's nodes and proxy helpers. */
   #watched: readonly EndpointId[]
   #changedMs = Number.NEGATIVE_INFINITY
 
@@ -72,11 +70,11 @@ export class Probe {
     this.#options = options
     this.#listener = listener
     const { mode, settings, seed, cluster } = options
-    this.#watched = everyoneOf(mode, cluster)
+    this.#watched = probeTargetsOf(mode, cluster)
     this.#machine = new ProbeMachine({ mode, endpoints: this.#watched, settings, seed })
   }
 
-  /** Asks every node at once, then one in turn. Rejects when the system gives no socket. */
+  /** Opens the endpoint and starts probing. Rejects if no socket can be opened. */
   async open(): Promise<void> {
     const { runId, connect } = this.#options
     this.#endpoint = await ClientEndpoint.open({
@@ -84,11 +82,11 @@ export class Probe {
       runId,
       connect,
       machine: this.#machine,
-      onResult: (result) => this.#answered(result),
+      onResult: (result) => this.#onResult(result),
       onFailure: (error) => this.#listener.onFailure(error instanceof Error ? error.message : String(error)),
     })
-    for (const id of this.#watched.slice(0, AT_ONCE)) this.#ask(id)
-    this.#pace()
+    for (const id of this.#watched.slice(0, MAX_PROBE_BURST)) this.#sendProbe(id)
+    this.#restartTimer()
   }
 
   async close(): Promise<void> {
@@ -102,114 +100,117 @@ export class Probe {
     return this.#watched
   }
 
-  /** When each of them answered last (`performance.now`, ms). */
+  /** The time of each endpoint's last reply (`performance.now()`). */
   get answeredMs(): ReadonlyMap<EndpointId, number> {
     return this.#answeredMs
   }
 
-  /** Those that answered once, or failed to. */
-  heard(): readonly EndpointId[] {
+  /** Returns the endpoints for which at least one probe has succeeded or failed. */
+  probedOnce(): readonly EndpointId[] {
     return this.#watched.filter((id) => this.#answeredMs.has(id) || this.#failing.has(id))
   }
 
-  /** Nodes that have not answered a question asked after the last change. */
+  /** Returns the endpoints that have not answered a probe sent after the latest fault or repair. */
   unproven(): readonly EndpointId[] {
-    return this.#watched.filter((id) => (this.#provenMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.#changedMs)
+    return this.#watched.filter((id) => (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.#changedMs)
   }
 
-  /** It answered what was asked after the last change. In the first moments after one an older answer counts, unless a newer question was refused. */
-  answers(id: EndpointId, windowMs: number): boolean {
+  /**
+   * Whether the endpoint recently answered a probe sent after the latest fault. During the grace period an older reply counts, unless a
+   * newer probe failed.
+   */
+  isResponsive(id: EndpointId, windowMs: number): boolean {
     const nowMs = performance.now()
     if (nowMs - (this.#answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs) return false
-    const isProven = (this.#provenMs.get(id) ?? Number.NEGATIVE_INFINITY) >= this.#changedMs
+    const isProven = (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= this.#changedMs
     return isProven || (nowMs - this.#changedMs < GRACE_MS && !this.#failing.has(id))
   }
 
-  /** Something has just changed: what nodes answered to earlier questions proves nothing any more. */
-  askAgain(): void {
+  /** Invalidates earlier replies after a fault or repair, and probes again. */
+  reprobeAll(): void {
     this.#changedMs = performance.now()
-    this.follow()
-    for (const id of this.#watched.slice(0, AT_ONCE)) this.#ask(id)
+    this.syncTargets()
+    for (const id of this.#watched.slice(0, MAX_PROBE_BURST)) this.#sendProbe(id)
   }
 
-  /** For so many milliseconds nobody could hear an answer: they count against no node. */
-  excuse(blindMs: number): void {
-    for (const [node, atMs] of this.#answeredMs) this.#answeredMs.set(node, atMs + blindMs)
+  /** Shifts all reply times by the duration of the lab's own stall, so that it does not count against any node. */
+  discountStall(stallMs: number): void {
+    for (const [node, atMs] of this.#answeredMs) this.#answeredMs.set(node, atMs + stallMs)
   }
 
-  #pace(): void {
+  #restartTimer(): void {
     if (this.#timer !== null) clearInterval(this.#timer)
-    const turnMs = Math.max(SHORTEST_TURN_MS, ROUND_MS / this.#watched.length)
-    this.#timer = setInterval(() => this.#next(), Math.min(LONGEST_TURN_MS, turnMs))
+    const intervalMs = Math.max(MIN_PROBE_INTERVAL_MS, ROUND_MS / this.#watched.length)
+    this.#timer = setInterval(() => this.#onTimer(), Math.min(MAX_PROBE_INTERVAL_MS, intervalMs))
   }
 
-  /** The nodes as they are now: who came is asked, who left is forgotten. */
-  follow(): void {
+  /** Updates the probed endpoints after nodes have joined or left. */
+  syncTargets(): void {
     const { mode, cluster } = this.#options
-    const ids = everyoneOf(mode, cluster)
+    const ids = probeTargetsOf(mode, cluster)
     if (ids.length === this.#watched.length && ids.every((id, i) => id === this.#watched[i])) return
-    const left = this.#watched.filter((id) => !ids.includes(id))
-    const came = ids.filter((id) => !this.#watched.includes(id))
+    const removed = this.#watched.filter((id) => !ids.includes(id))
+    const added = ids.filter((id) => !this.#watched.includes(id))
     this.#watched = ids
     this.#machine.watch(ids)
-    for (const [operation, { node }] of this.#asked) if (left.includes(node)) this.#asked.delete(operation)
-    for (const id of left) {
+    for (const [operation, { node }] of this.#pending) if (removed.includes(node)) this.#pending.delete(operation)
+    for (const id of removed) {
       this.#answeredMs.delete(id)
-      this.#provenMs.delete(id)
-      this.#askedMs.delete(id)
+      this.#answeredProbeSentMs.delete(id)
+      this.#lastSentMs.delete(id)
       this.#failing.delete(id)
     }
     if (this.#endpoint === null) return
-    this.#pace()
-    for (const id of came) this.#ask(id)
+    this.#restartTimer()
+    for (const id of added) this.#sendProbe(id)
   }
 
-  #next(): void {
-    this.follow()
+  #onTimer(): void {
+    this.syncTargets()
     const ids = this.#watched
-    const inTurn = ids[this.#turn++ % ids.length]
+    const nextTarget = ids[this.#roundRobinIndex++ % ids.length]
     const unproven = this.unproven()
     const urgent = ids.filter((id) => this.#failing.has(id) || unproven.includes(id))
-    // However fast they refuse: a hundred nodes that are all asked at every turn would do nothing but answer the probe.
-    const restMs = Math.max(LONGEST_TURN_MS / 2, urgent.length * URGENT_MS)
+    // Rate-limit the extra probes, or a hundred failing nodes would do nothing but answer them.
+    const minGapMs = Math.max(MAX_PROBE_INTERVAL_MS / 2, urgent.length * URGENT_INTERVAL_MS)
     const nowMs = performance.now()
-    for (const id of urgent) if (nowMs - (this.#askedMs.get(id) ?? Number.NEGATIVE_INFINITY) >= restMs) this.#ask(id)
-    if (inTurn !== undefined) this.#ask(inTurn)
-    this.#listener.onHeard()
+    for (const id of urgent) if (nowMs - (this.#lastSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= minGapMs) this.#sendProbe(id)
+    if (nextTarget !== undefined) this.#sendProbe(nextTarget)
+    this.#listener.onProgress()
   }
 
-  /** One probe a node at a time: a node that sleeps costs one that waits, and holds up nobody. */
-  #ask(node: EndpointId): void {
-    const underWay = [...this.#asked.values()].map((asked) => asked.node)
-    if (this.#endpoint === null || underWay.includes(node)) return
-    const failing = underWay.filter((one) => this.#failing.has(one)).length
-    if (this.#watched.length > FEW && this.#failing.has(node) && failing >= FAILING_AT_ONCE) return
+  /** Sends a probe unless one to this node is already in flight. */
+  #sendProbe(node: EndpointId): void {
+    const inFlight = [...this.#pending.values()].map((probe) => probe.node)
+    if (this.#endpoint === null || inFlight.includes(node)) return
+    const failing = inFlight.filter((target) => this.#failing.has(target)).length
+    if (this.#watched.length > SMALL_CLUSTER_NODES && this.#failing.has(node) && failing >= MAX_FAILING_PROBES) return
     const id = this.#nextId++
     const atMs = performance.now()
-    this.#asked.set(id, { node, atMs })
-    this.#askedMs.set(node, atMs)
+    this.#pending.set(id, { node, atMs })
+    this.#lastSentMs.set(node, atMs)
     const { mode, settings } = this.#options
     const key = mode.probeKey?.(id, settings) ?? PROBE_KEY
     this.#endpoint.invoke({ id, f: 'get', key, value: null, timeoutUs: PROBE_TIMEOUT_MS * 1000, via: node })
   }
 
-  #answered({ id, outcome, code }: OperationResult): void {
-    const asked = this.#asked.get(id)
-    if (asked === undefined) return
-    const { node, atMs } = asked
-    this.#asked.delete(id)
-    // Through a helper it is enough that somebody behind it answers: whether the data is there, the nodes are asked themselves.
+  #onResult({ id, outcome, code }: OperationResult): void {
+    const probe = this.#pending.get(id)
+    if (probe === undefined) return
+    const { node, atMs } = probe
+    this.#pending.delete(id)
+    // A proxy is healthy even if it reports `no-quorum`, because the nodes behind it are probed separately.
     if (outcome === 'ok' || (isHelper(node) && code === 'no-quorum')) {
       this.#answeredMs.set(node, performance.now())
-      this.#provenMs.set(node, atMs)
+      this.#answeredProbeSentMs.set(node, atMs)
       this.#failing.delete(node)
-      // It was asked before the last change; what it is now, only another answer can tell.
-      if (atMs < this.#changedMs) this.#ask(node)
+      // This probe predates the latest fault, so send another.
+      if (atMs < this.#changedMs) this.#sendProbe(node)
     } else this.#failing.add(node)
-    this.#listener.onHeard()
+    this.#listener.onProgress()
   }
 }
 
-function everyoneOf(mode: Mode, cluster: HealthSubject): readonly EndpointId[] {
-  return [...cluster.ids, ...inPath(mode, cluster).map(({ id }) => id)]
+function probeTargetsOf(mode: Mode, cluster: MonitoredCluster): readonly EndpointId[] {
+  return [...cluster.ids, ...proxyHelpers(mode, cluster).map(({ id }) => id)]
 }

@@ -1,22 +1,26 @@
-/** Health over time, the picture a lab is known by. Times are nanoseconds since the run began. */
+/** The cluster's health over time. Times are nanoseconds since the run began. */
 import type { HealthState } from '../modes/mode.ts'
-import { FLICKER_NS, type MeasuredStretch, pushStretch, type Stretch, stretchesSince } from '../stream/ribbon.ts'
+import {
+  type ClosedHealthInterval,
+  FLICKER_NS,
+  healthIntervalsSince,
+  type OpenHealthInterval,
+  pushHealthInterval,
+} from '../stream/ribbon.ts'
 
-export class Ribbon {
-  #stretches: readonly Stretch[] = []
+export class HealthTimeline {
+  #intervals: readonly OpenHealthInterval[] = []
 
-  /** Every change ever kept, oldest first. */
-  get all(): readonly Stretch[] {
-    return this.#stretches
+  /** The retained state changes, oldest first. */
+  get all(): readonly OpenHealthInterval[] {
+    return this.#intervals
   }
 
-  /** As `pushStretch`. */
   push(state: HealthState, fromNs: number): void {
-    this.#stretches = pushStretch(this.#stretches, state, fromNs)
+    this.#intervals = pushHealthInterval(this.#intervals, state, fromNs)
   }
 
-  /** As `stretchesSince`. */
-  since(sinceNs: number, nowNs: number, flickerNs = FLICKER_NS): MeasuredStretch[] {
-    return stretchesSince(this.#stretches, sinceNs, nowNs, flickerNs)
+  since(sinceNs: number, nowNs: number, flickerNs = FLICKER_NS): ClosedHealthInterval[] {
+    return healthIntervalsSince(this.#intervals, sinceNs, nowNs, flickerNs)
   }
 }

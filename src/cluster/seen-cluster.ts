@@ -1,32 +1,32 @@
-/** What can be seen of a cluster, and asked of its nodes; nothing here changes anything. */
-import type { ClockFault, DiskFault, HostStatus, KeyCopy } from '../host/ipc.ts'
+/** The read-only half of a cluster: the status of its members, and queries to them. */
+import type { ClockFault, DiskFault, HostStatus, WatchedKey } from '../host/ipc.ts'
 import type { EndpointId, ProcessQuery } from '../machine/contract.ts'
 import type { NodeView } from '../modes/mode.ts'
 import type { NodeExit } from './node-exit.ts'
 import type { Roster } from './roster.ts'
-import { tail } from './tail.ts'
+import { readFileTail } from './tail.ts'
 
 export const INSPECT_TIMEOUT_MS = 500
 const REFRESH_TIMEOUT_MS = 250
 
-export class SeenCluster {
+export class ReadOnlyCluster {
   protected readonly roster: Roster
 
   protected constructor(roster: Roster) {
     this.roster = roster
   }
 
-  /** The nodes, helpers not among them. */
+  /** The ids of the nodes, without helpers. */
   get ids(): readonly EndpointId[] {
     return this.roster.ids('node')
   }
 
-  /** Processes beside the nodes (`Mode.helpers`): every fault befalls them as it does nodes, but for those of a disk where their kind has none. */
+  /** The ids of the helpers (`Mode.helpers`). All faults apply to them too, except disk faults if they have no disk. */
   get helperIds(): readonly EndpointId[] {
     return this.roster.ids('helper')
   }
 
-  /** The nodes, in the order of their numbers. */
+  /** Returns the nodes' status, in numeric order. */
   views(): NodeView[] {
     return this.roster.views('node')
   }
@@ -39,10 +39,13 @@ export class SeenCluster {
     return this.roster.get(id).lostDisk
   }
 
-  /** Another text after each command that changed its process: who undoes something later asks whether it is still theirs. Null for one that left. */
-  standingOf(id: EndpointId): string | null {
-    const member = this.roster.all.find((one) => one.id === id)
-    return member === undefined ? null : `${member.incarnation} ${member.state} ${member.life?.wokeAtMs}`
+  /**
+   * Returns a token that changes with each kill, restart, pause or resume, so that a delayed undo can detect later commands. Null for a
+   * removed node.
+   */
+  stateTokenOf(id: EndpointId): string | null {
+    const member = this.roster.all.find((candidate) => candidate.id === id)
+    return member === undefined ? null : `${member.incarnation} ${member.state} ${member.nodeProcess?.resumedAtMs}`
   }
 
   clockOf(id: EndpointId): ClockFault {
@@ -57,42 +60,42 @@ export class SeenCluster {
     return this.roster.get(id).hasFlippedBit
   }
 
-  /** A clock or disk rule is in force on some node. */
+  /** Whether any member has a clock or disk fault. */
   get bent(): boolean {
     return this.roster.all.some((member) => member.bent)
   }
 
-  /** Why a node is dead that nobody killed; null when it lives or was killed. */
+  /** Returns why a node halted or crashed; null if it is running or the lab killed it. */
   lastExit(id: EndpointId): NodeExit | null {
     return this.roster.get(id).lastExit
   }
 
   hostStatus(id: EndpointId): HostStatus | null {
-    return this.roster.get(id).life?.heard?.host ?? null
+    return this.roster.get(id).nodeProcess?.lastReport?.host ?? null
   }
 
-  /** What it said last of the key that it watches; null where it said nothing of any. */
-  copyOf(id: EndpointId): KeyCopy | null {
-    return this.roster.get(id).life?.heard?.copy ?? null
+  /** Returns the node's last reported replica of the watched key, or null. */
+  copyOf(id: EndpointId): WatchedKey | null {
+    return this.roster.get(id).nodeProcess?.lastReport?.copy ?? null
   }
 
-  /** Of every process that is not dead, helpers included. */
+  /** Returns the pids of all running and paused processes, including helpers. */
   pids(): Map<EndpointId, number> {
     return this.roster.pids()
   }
 
-  /** The newest of what a node wrote to stdout and stderr, over all its lives. */
+  /** Returns the tail of a node's stdout and stderr, across incarnations. */
   stderr(id: EndpointId, limitBytes = 65_536): string {
-    return tail(this.roster.get(id).logFile, limitBytes)
+    return readFileTail(this.roster.get(id).logFile, limitBytes)
   }
 
-  /** The machine's answer; null from a node that is not live or does not answer in time. Milliseconds. */
+  /** Queries a node's state machine. Returns null if the node is not running or does not reply in time. */
   async inspect(id: EndpointId, query: ProcessQuery, timeoutMs = INSPECT_TIMEOUT_MS): Promise<unknown> {
-    return (await this.roster.get(id).life?.inspect(query, timeoutMs)) ?? null
+    return (await this.roster.get(id).nodeProcess?.inspect(query, timeoutMs)) ?? null
   }
 
-  /** Asks the node for its status now; afterwards `views` has it, unless the node does not answer. */
+  /** Fetches a node's status now, so that `views` is up to date if the node replies. */
   async refresh(id: EndpointId): Promise<void> {
-    await this.roster.get(id).life?.refresh(REFRESH_TIMEOUT_MS)
+    await this.roster.get(id).nodeProcess?.refresh(REFRESH_TIMEOUT_MS)
   }
 }

@@ -1,8 +1,8 @@
-/** All of them, also when one fails: its error is thrown only after the others came to their end. */
-export async function settled<T>(work: readonly Promise<T>[]): Promise<T[]> {
-  const ends = await Promise.allSettled(work)
-  return ends.map((end) => {
-    if (end.status === 'rejected') throw end.reason
-    return end.value
+/** Like `Promise.all`, but waits for all promises to settle before it throws the first error. */
+export async function settleAll<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+  const results = await Promise.allSettled(promises)
+  return results.map((result) => {
+    if (result.status === 'rejected') throw result.reason
+    return result.value
   })
 }

@@ -1,11 +1,10 @@
 /**
- * The one way in which this program starts others: execa, loaded when the first process is wanted. It keeps no output, and does not end
- * what it started when we end: the watchdog does that, for every way to end. The channel to a node is Node's own, a plain `ipc` among the
- * `stdio`; with execa's `ipc: true` each message would be taken a second time.
+ * Spawns child processes through a lazily loaded execa. Output is not buffered, and cleanup is left to the watchdog. IPC uses Node's own
+ * `ipc` stdio entry, because execa's `ipc: true` would process each message a second time.
  */
 import type { Options, ResultPromise } from 'execa'
 
-const PLAIN: Options = {
+const EXECA_DEFAULTS: Options = {
   buffer: false,
   cleanup: false,
   extendEnv: false,
@@ -15,33 +14,35 @@ const PLAIN: Options = {
   stripFinalNewline: false,
 }
 
-/** What a caller may say. The environment is given whole. */
-export interface StartOptions extends Pick<Options, 'cwd' | 'detached' | 'killSignal' | 'serialization' | 'timeout'> {
+/** `env` is the child's complete environment; nothing is inherited. */
+export interface SpawnOptions extends Pick<Options, 'cwd' | 'detached' | 'killSignal' | 'serialization' | 'timeout'> {
   readonly env: Readonly<Record<string, string | undefined>>
-  /** A number is an open file. */
+  /** A number is an open file descriptor. */
   readonly stdio: 'ignore' | readonly ('ignore' | 'inherit' | 'ipc' | 'pipe' | number)[]
 }
 
-/** As Node's own, and a promise of how it ended, which never rejects. Without a `pid` it never was, and `cause` says why. */
+/**
+ * A ChildProcess that is also a promise of its result, and never rejects. If `pid` is undefined the spawn failed, and the result's `cause`
+ * says why.
+ */
 export type StartedProcess = ResultPromise
 
-/** Never throws. */
-export type StartProcess = (command: readonly [program: string, ...args: string[]], options: StartOptions) => StartedProcess
+export type StartProcess = (command: readonly [program: string, ...args: string[]], options: SpawnOptions) => StartedProcess
 
-let known: Promise<StartProcess> | null = null
+let cachedStarter: Promise<StartProcess> | null = null
 
 export function processStarter(): Promise<StartProcess> {
-  known ??= load()
-  return known
+  cachedStarter ??= loadExeca()
+  return cachedStarter
 }
 
-async function load(): Promise<StartProcess> {
+async function loadExeca(): Promise<StartProcess> {
   const { execa } = await import('execa')
   return ([program, ...args], { stdio, ...options }) => {
-    // Its types know no open files but the first three; it hands them on as Node does.
-    const all: Options = { ...PLAIN, ...options, stdio: stdio as Options['stdio'] }
-    const started = execa(program, args, all)
-    // A message or a signal that does not arrive any more is an event too, and one that nobody hears would end us.
+    // execa's types allow only descriptors 0 to 2, but it passes others through.
+    const merged: Options = { ...EXECA_DEFAULTS, ...options, stdio: stdio as Options['stdio'] }
+    const started = execa(program, args, merged)
+    // A failed send or kill emits `error`, which would crash this process without a listener.
     started.on('error', () => {})
     return started
   }

@@ -1,7 +1,10 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
-/** The last `limit` bytes of a text file from byte `from` on, from the start of a line where it had to cut; empty without such a file. */
-export function tail(file: string, limit: number, from = 0): string {
+/**
+ * Returns at most the last `limit` bytes of a text file after offset `from`, dropping a partial first line. Empty if the file cannot be
+ * opened.
+ */
+export function readFileTail(file: string, limit: number, from = 0): string {
   let fd: number
   try {
     fd = openSync(file, 'r')

@@ -1,17 +1,17 @@
-/** What a cluster is opened with, and what it says unasked. */
+/** The options for opening a cluster, and the events that it emits. */
 import type { RunClock } from '../history/clock.ts'
 import type { SyncMode } from '../host/ipc.ts'
 import type { EndpointId, MachineEvent } from '../machine/contract.ts'
 import type { Mode, Settings } from '../modes/mode.ts'
 import type { Shim } from '../net/types.ts'
-import type { LifeRecord } from './life-record.ts'
+import type { IncarnationRecord } from './life-record.ts'
 
-/** `time`: nanoseconds since the run began. */
+/** `time` is in nanoseconds since the run began. */
 export type ClusterEvent =
   | { readonly type: 'node'; readonly time: number; readonly node: EndpointId; readonly event: MachineEvent }
-  /** A process ended that nobody killed. */
+  /** A process exited without being killed by the lab. */
   | { readonly type: 'exit'; readonly time: number; readonly node: EndpointId; readonly reason: 'halted' | 'crashed'; readonly why: string }
-  /** A node's event loop stood still this long. */
+  /** A node's event loop was blocked for `ms`. */
   | { readonly type: 'stall'; readonly time: number; readonly node: EndpointId; readonly ms: number }
   | { readonly type: 'watchdog'; readonly time: number; readonly why: string }
 
@@ -19,27 +19,27 @@ export interface ClusterOptions {
   readonly mode: Mode
   readonly nodes: number
   readonly settings: Settings
-  /** `none` (default) or a known-bad variant, and the nodes that have it (default: all). */
+  /** A known-bad variant, or `none` (the default). It applies to `bugNodes`, which defaults to all nodes. */
   readonly bug?: string
   readonly bugNodes?: readonly EndpointId[]
   readonly sync: SyncMode
   readonly seed: string
-  /** Exists, or can be made. Holds `data/ID/` and `nodes/ID.log`. */
+  /** The run folder, created if needed. It holds `data/ID/` and `nodes/ID.log`. */
   readonly runDir: string
-  /** The cluster goes on: `runDir` has the data of these. `nodes` is how many it once began with. */
-  readonly before?: ReadonlyMap<EndpointId, LifeRecord>
+  /** The records of the run that is being resumed from `runDir`. `nodes` is then that run's initial size. */
+  readonly before?: ReadonlyMap<EndpointId, IncarnationRecord>
   readonly runId: number
   readonly clock: RunClock
-  /** Stays the caller's: the cluster does not close it. */
+  /** The caller owns the shim; the cluster does not close it. */
   readonly shim: Shim
-  /** Endpoints whose virtual addresses the nodes shall know from the first moment (the prompt's client, the probe). */
+  /** Endpoints whose addresses the nodes must know from the start, such as the prompt's client and the probe. */
   readonly endpoints?: readonly EndpointId[]
-  /** Program and arguments of a node; the config is added as the last. Default: our own bundle. */
+  /** The program and arguments of a node, to which its config is appended. Defaults to the mode's bundle. */
   readonly command?: readonly string[]
   onEvent(event: ClusterEvent): void
 }
 
-/** Milliseconds from `open` until every node had bound its port, and until every node had its `go`. */
+/** Milliseconds from `open` until all nodes had bound their ports, and until all were released. */
 export interface StartReport {
   readonly boundMs: number
   readonly readyMs: number

@@ -1,15 +1,14 @@
 /**
- * The first layer against orphans: a tiny `/bin/sh` that outlives the lab and kills what the lab leaves behind. IPC disconnect
- * does not reach a stopped or busy child and process groups die with interactive shells only; end of file on a pipe that
- * nobody but the lab holds comes always, also after SIGKILL.
+ * The first defence against orphaned nodes: a small `/bin/sh` process that kills them when the lab dies. It waits for EOF on a pipe from
+ * the lab, which arrives even after SIGKILL. A paused or busy node would miss an IPC disconnect, and only interactive shells kill process
+ * groups.
  */
 import { EnvironmentFailure } from '../host/failure.ts'
 import type { StartedProcess, StartProcess } from './start-process.ts'
 
 /**
- * Reads `+ pid` and `- pid`; at end of file kills what is listed, one at a time because a builtin `kill` of several may stop at
- * the first that is gone. No start time is compared: while the lab lives it reaps its children itself and says `-`, and between
- * its death and the end of file lie a few milliseconds, too few for a pid to come round again.
+ * Reads `+ pid` and `- pid` lines, and kills the listed pids at EOF. It kills them one by one, because a builtin `kill` may stop at the
+ * first missing pid. Pid reuse is no risk: the lab removes each child that it reaps, and EOF follows its death within milliseconds.
  */
 const SCRIPT = `trap '' HUP INT QUIT TERM PIPE TSTP TTIN TTOU USR1 USR2 ALRM
 pids=' '
@@ -22,7 +21,7 @@ for pid in $pids; do kill -KILL "$pid" 2>/dev/null; done`
 /** A watchdog that dies this often is being killed on purpose. */
 const MAX_RESPAWNS = 100
 
-export class Watchdog {
+export class OrphanWatchdog {
   readonly #start: StartProcess
   readonly #pids = new Set<number>()
   readonly #onLost: (why: string) => void
@@ -30,7 +29,7 @@ export class Watchdog {
   #respawns = 0
   #closed = false
 
-  /** Throws EnvironmentFailure when `/bin/sh` cannot be started. `onLost` hears of each watchdog that died, replaced or not. */
+  /** Throws EnvironmentFailure if `/bin/sh` cannot be started. `onLost` is called whenever the watchdog process dies. */
   constructor(start: StartProcess, onLost: (why: string) => void) {
     this.#start = start
     this.#onLost = onLost
@@ -41,18 +40,17 @@ export class Watchdog {
     return this.#child.pid
   }
 
-  /** Call right after spawn, before anything can stop the lab: the write to the pipe is synchronous. */
+  /** Registers a pid. Call it right after the spawn; the write to the pipe is synchronous. */
   add(pid: number): void {
     this.#pids.add(pid)
     this.#write(`+ ${pid}\n`)
   }
 
-  /** Call when the exit has been seen. */
   remove(pid: number): void {
     if (this.#pids.delete(pid)) this.#write(`- ${pid}\n`)
   }
 
-  /** Closes the pipe: what is still listed dies. Resolves when the watchdog is gone. */
+  /** Closes the pipe, which kills all registered processes, and waits for the watchdog to exit. */
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
@@ -77,17 +75,17 @@ export class Watchdog {
       env: {},
     })
     if (child.pid === undefined) throw new EnvironmentFailure('cannot start /bin/sh, which guards against orphaned nodes')
-    // A watchdog that died shows as EPIPE here; 'exit' replaces it and resends every pid, so nothing is lost.
+    // Ignore EPIPE from a dead watchdog: the exit handler respawns it and resends all pids.
     child.stdin?.on('error', () => {})
     child.once('exit', () => this.#replace(child))
-    // Neither the process nor its pipe keeps a lab alive that has nothing else to do.
+    // Neither the watchdog nor its pipe may keep the lab's event loop alive.
     child.unref()
     if (child.stdin !== null && 'unref' in child.stdin && typeof child.stdin.unref === 'function') child.stdin.unref()
     return child
   }
 
-  #replace(died: StartedProcess): void {
-    if (this.#closed || died !== this.#child) return
+  #replace(exited: StartedProcess): void {
+    if (this.#closed || exited !== this.#child) return
     this.#respawns++
     if (this.#respawns > MAX_RESPAWNS) {
       this.#onLost(`the watchdog died ${MAX_RESPAWNS} times and is not replaced any more`)

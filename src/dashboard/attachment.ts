@@ -1,123 +1,130 @@
-/** One connection to one lab: who it is, then its snapshots, until it ends. */
+/** The dashboard's socket connection to one lab: a hello message, then snapshots until the lab ends. */
 import { connect, type Socket } from 'node:net'
-import { type Hello, type LabLine, MOST_LINE_BYTES, PROTOCOL, parseLabLine, type Snapshot } from '../lab/attach/protocol.ts'
-import { addressOf, removeSocket } from '../lab/attach/sockets.ts'
-import { LineSplitter } from './line-splitter.ts'
+import {
+  ATTACH_PROTOCOL_VERSION,
+  type AttachHello,
+  type AttachMessage,
+  type AttachSnapshot,
+  MAX_LINE_BYTES,
+  parseAttachMessage,
+} from '../lab/attach/protocol.ts'
+import { removeSocket, socketAddressOf } from '../lab/attach/sockets.ts'
+import { BoundedLineSplitter } from './line-splitter.ts'
 
-/** A lab that says nothing for so long stands still, or is none. */
-const HELLO_WITHIN_MS = 2_000
+/** A peer that sends no hello within this time is paused, or is not a lab. */
+const HELLO_TIMEOUT_MS = 2_000
 
-export interface Heard {
-  /** First of all, once. */
-  hello(hello: Hello): void
-  snapshot(snapshot: Snapshot): void
-  /** Once, after the last snapshot; not after `close`. `lost`: without a goodbye, as when it was killed. */
+export interface LabListener {
+  /** Called once, before any snapshot. */
+  hello(hello: AttachHello): void
+  snapshot(snapshot: AttachSnapshot): void
+  /** Called once after the last snapshot, but not after `close`. `lost` means that the lab sent no goodbye, e.g. because it was killed. */
   ended(how: 'ended' | 'lost'): void
 }
 
-export interface Attached {
+export interface AttachedLab {
   readonly kind: 'attached'
   close(): void
 }
 
-export interface Refused {
+export interface AttachRefusal {
   readonly kind: 'refused'
-  /** What to say to a person. */
+  /** The reason, to be shown to the user. */
   readonly why: string
 }
 
-export function attach(path: string, heard: Heard, withinMs = HELLO_WITHIN_MS): Promise<Attached | Refused> {
+export function attachToLab(path: string, listener: LabListener, timeoutMs = HELLO_TIMEOUT_MS): Promise<AttachedLab | AttachRefusal> {
   return new Promise((resolve) => {
     try {
-      new Connection(path, heard, resolve).waitFor(withinMs)
+      new LabConnection(path, listener, resolve).startHelloTimeout(timeoutMs)
     } catch (error) {
       resolve({ kind: 'refused', why: error instanceof Error ? error.message : String(error) })
     }
   })
 }
 
-class Connection {
+class LabConnection {
   readonly #socket: Socket
-  readonly #heard: Heard
-  readonly #resolve: (outcome: Attached | Refused) => void
-  readonly #lines = new LineSplitter(MOST_LINE_BYTES)
+  readonly #listener: LabListener
+  readonly #resolve: (outcome: AttachedLab | AttachRefusal) => void
+  readonly #lines = new BoundedLineSplitter(MAX_LINE_BYTES)
   #timer: NodeJS.Timeout | null = null
   #state: 'asking' | 'attached' | 'over' = 'asking'
 
-  constructor(path: string, heard: Heard, resolve: (outcome: Attached | Refused) => void) {
-    this.#heard = heard
+  constructor(path: string, listener: LabListener, resolve: (outcome: AttachedLab | AttachRefusal) => void) {
+    this.#listener = listener
     this.#resolve = resolve
-    const address = addressOf(path)
+    const address = socketAddressOf(path)
     this.#socket = connect(address.path)
     for (const event of ['connect', 'close']) this.#socket.once(event, address.release)
     this.#socket.setEncoding('utf8')
-    this.#socket.on('data', (text: string) => this.#take(text))
+    this.#socket.on('data', (text: string) => this.#onData(text))
     this.#socket.on('error', (error: NodeJS.ErrnoException) => {
-      // Its process has another number's life now: nobody listens there any more.
+      // The socket file is stale: the lab is dead and its pid has been reused.
       if (error.code === 'ECONNREFUSED') removeSocket(path)
-      this.#over('lost', `nobody answers at ${path} (${error.code ?? error.message})`)
+      this.#finish('lost', `nobody answers at ${path} (${error.code ?? error.message})`)
     })
-    this.#socket.on('close', () => this.#over('lost', `${path} closed before it said who it is`))
+    this.#socket.on('close', () => this.#finish('lost', `${path} closed before it said who it is`))
   }
 
-  waitFor(withinMs: number): void {
-    this.#timer = setTimeout(() => this.#over('lost', 'the lab does not answer; is it stopped?'), withinMs)
+  startHelloTimeout(timeoutMs: number): void {
+    this.#timer = setTimeout(() => this.#finish('lost', 'the lab does not answer; is it stopped?'), timeoutMs)
   }
 
-  #take(text: string): void {
+  #onData(text: string): void {
     try {
-      for (const line of this.#lines.take(text)) this.#hear(parseLabLine(line))
+      for (const line of this.#lines.feed(text)) this.#onLine(parseAttachMessage(line))
     } catch (error) {
-      this.#over('lost', error instanceof Error ? error.message : String(error))
+      this.#finish('lost', error instanceof Error ? error.message : String(error))
     }
   }
 
-  #hear(line: LabLine | null): void {
+  #onLine(line: AttachMessage | null): void {
     if (this.#state === 'over' || line === null) return
     switch (line.type) {
       case 'hello':
-        this.#greeted(line)
+        this.#onHello(line)
         break
       case 'snapshot':
-        if (this.#state === 'attached') this.#heard.snapshot(line)
+        if (this.#state === 'attached') this.#listener.snapshot(line)
         break
       case 'busy':
-        this.#over('ended', 'the lab has as many dashboards as it takes')
+        this.#finish('ended', 'the lab has as many dashboards as it takes')
         break
       case 'bye':
-        this.#over('ended', 'the lab ended')
+        this.#finish('ended', 'the lab ended')
     }
   }
 
-  #greeted(hello: Hello): void {
+  #onHello(hello: AttachHello): void {
     if (this.#state !== 'asking') return
-    if (hello.protocol !== PROTOCOL) {
-      this.#over(
+    if (hello.protocol !== ATTACH_PROTOCOL_VERSION) {
+      this.#finish(
         'ended',
-        `lab ${hello.pid} is splitbrain ${hello.version}, which speaks protocol ${hello.protocol}; this top speaks ${PROTOCOL}`,
+        `lab ${hello.pid} is splitbrain ${hello.version}, which speaks protocol ${hello.protocol}; this top speaks ${ATTACH_PROTOCOL_VERSION}`,
       )
       return
     }
-    this.#calm()
+    this.#clearTimer()
     this.#state = 'attached'
-    this.#heard.hello(hello)
-    this.#resolve({ kind: 'attached', close: () => this.#end() })
+    this.#listener.hello(hello)
+    this.#resolve({ kind: 'attached', close: () => this.#destroy() })
   }
 
-  #over(how: 'ended' | 'lost', why: string): void {
-    const before = this.#state
-    this.#end()
-    if (before === 'asking') this.#resolve({ kind: 'refused', why })
-    if (before === 'attached') this.#heard.ended(how)
+  #finish(how: 'ended' | 'lost', why: string): void {
+    const previousState = this.#state
+    this.#destroy()
+    if (previousState === 'asking') this.#resolve({ kind: 'refused', why })
+    if (previousState === 'attached') this.#listener.ended(how)
   }
 
-  #end(): void {
+  #destroy(): void {
     this.#state = 'over'
-    this.#calm()
+    this.#clearTimer()
     this.#socket.destroy()
   }
 
-  #calm(): void {
+  #clearTimer(): void {
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#timer = null
   }

@@ -1,25 +1,25 @@
-/** The dashboard on the terminal: panes as blessed boxes, drawn anew with every snapshot; blessed sends only the cells that changed. */
+/** Draws the dashboard with blessed. Every snapshot redraws all panes, and blessed writes only the cells that changed. */
 import type { ReadStream, WriteStream } from 'node:tty'
 import blessed, { type Widgets } from 'blessed'
-import type { Picture, Snapshot } from '../lab/attach/protocol.ts'
-import type { Look } from '../ui/look.ts'
-import { wholeMs } from '../ui/screen/panes/numbers.ts'
-import { ribbonRows } from '../ui/screen/panes/ribbon.ts'
-import { type Row, type Style, span } from '../ui/style.ts'
-import { stopProcess } from '../ui/terminal.ts'
-import { Chart } from './chart.ts'
-import { type Layout, LEAST, layoutOf } from './layout.ts'
-import { type Gauge, type GaugeCurves, MachineHistory } from './machine-history.ts'
-import { painted } from './paint.ts'
-import { type Extent, faultRows, logRows, messageRows, rateWords, ruledRows } from './panes/lists.ts'
-import { mostScroll, nodesRows } from './panes/nodes.ts'
-import { keyRow, type TitleView, titleRows } from './panes/title.ts'
-import { curves, type Series } from './series.ts'
+import type { AttachSnapshot, DashboardScene } from '../lab/attach/protocol.ts'
+import type { TerminalTheme } from '../ui/look.ts'
+import { formatLatencyMs } from '../ui/screen/panes/numbers.ts'
+import { healthTimelineRows } from '../ui/screen/panes/ribbon.ts'
+import { type Style, type StyledRow, span } from '../ui/style.ts'
+import { suspendProcessGroup } from '../ui/terminal.ts'
+import { LineChart } from './chart.ts'
+import { type DashboardLayout, dashboardLayout, MIN_TERMINAL_SIZE } from './layout.ts'
+import { type GaugeCurves, type GaugeName, ResourceHistory } from './machine-history.ts'
+import { toBlessedText } from './paint.ts'
+import { activeFaultRows, faultLogRows, formatRate, messageRateRows, type PaneSize, ruledRows } from './panes/lists.ts'
+import { maxScroll, nodeTableRows } from './panes/nodes.ts'
+import { keyHelpRow, type TitleView, titleRows } from './panes/title.ts'
+import { type TimeSeries, throughputSeries } from './series.ts'
 
-export interface BoardOptions {
+export interface DashboardScreenOptions {
   readonly input: ReadStream
   readonly output: WriteStream
-  readonly look: Look
+  readonly look: TerminalTheme
   leave(): void
   pause(): void
 }
@@ -29,7 +29,7 @@ type PaneName = (typeof panes)[number]
 const charts = ['throughput', 'latency', 'cpu', 'memory', 'lag'] as const
 type ChartName = (typeof charts)[number]
 
-const STEPS: readonly (readonly [keys: readonly string[], step: number])[] = [
+const SCROLL_KEYS: readonly (readonly [keys: readonly string[], step: number])[] = [
   [['down', 'j'], 1],
   [['up', 'k'], -1],
   [['pagedown'], 10],
@@ -37,37 +37,37 @@ const STEPS: readonly (readonly [keys: readonly string[], step: number])[] = [
   [['home', 'g'], Number.NEGATIVE_INFINITY],
   [['end', 'S-g'], Number.POSITIVE_INFINITY],
 ]
-/** A chart of so many columns shows two minutes, else one. */
-const LONG_CHART = 50
-/** In a quiet cluster the tempo is told every two seconds. */
-const NEWEST_SECONDS = 4
+/** A chart at least this wide shows two minutes; a narrower one shows one minute. */
+const LONG_CHART_COLUMNS = 50
+/** Maximum age of the value in a chart's title. An idle cluster sends a throughput sample only every two seconds. */
+const RECENT_SECONDS = 4
 
-/** Until a terminal that was slow to take the last picture is asked again. Milliseconds. */
-const BUSY_MS = 50
+/** Delay before retrying a draw while the terminal's output buffer is not empty. */
+const REDRAW_RETRY_MS = 50
 
-export class Board {
+export class DashboardScreen {
   readonly #output: WriteStream
   readonly #screen: Widgets.Screen
-  readonly #look: Look
+  readonly #look: TerminalTheme
   readonly #boxes: Readonly<Record<PaneName, Widgets.BoxElement>>
-  readonly #charts: Readonly<Record<ChartName, Chart>>
-  readonly #history = new MachineHistory()
-  #layout: Layout | null = null
-  /** What the layout was made for. */
-  #placed = ''
+  readonly #charts: Readonly<Record<ChartName, LineChart>>
+  readonly #history = new ResourceHistory()
+  #layout: DashboardLayout | null = null
+  /** The terminal size and node count for which the layout was computed. */
+  #layoutKey = ''
   #view: TitleView = { hello: null, picture: null, note: null, silentSeconds: 0, paused: false }
-  #heard: Picture | null = null
+  #lastRecorded: DashboardScene | null = null
   #scroll = 0
-  #later: NodeJS.Timeout | null = null
+  #retryTimer: NodeJS.Timeout | null = null
 
-  constructor({ input, output, look, leave, pause }: BoardOptions) {
+  constructor({ input, output, look, leave, pause }: DashboardScreenOptions) {
     const { style } = look
     this.#output = output
     this.#look = look
     this.#screen = blessed.screen({
       input,
       output,
-      // Others make it compile what it cannot (screen-256color), or know less than they can.
+      // Force this terminfo entry: blessed fails to compile some others (screen-256color), or uses fewer features with them.
       terminal: 'xterm-256color',
       forceUnicode: !style.ascii,
       fullUnicode: !style.ascii,
@@ -75,7 +75,7 @@ export class Board {
       title: 'splitbrain top',
     })
     this.#screen.program.hideCursor()
-    const chart = (): Chart => new Chart(this.#screen, look)
+    const chart = (): LineChart => new LineChart(this.#screen, look)
     this.#charts = { throughput: chart(), latency: chart(), cpu: chart(), memory: chart(), lag: chart() }
     const box = (): Widgets.BoxElement => blessed.box({ parent: this.#screen, wrap: false, tags: false })
     this.#boxes = { title: box(), nodes: box(), messages: box(), faults: box(), log: box(), ribbon: box(), keys: box() }
@@ -83,7 +83,7 @@ export class Board {
     this.#screen.key(['space', 'p'], pause)
     this.#screen.key(['C-l'], () => this.#repaint())
     this.#screen.key(['C-z'], () => this.#suspend())
-    for (const [keys, step] of STEPS) this.#screen.key([...keys], () => this.#scrollBy(step))
+    for (const [keys, step] of SCROLL_KEYS) this.#screen.key([...keys], () => this.#scrollBy(step))
     this.#screen.on('resize', () => this.#repaint())
   }
 
@@ -91,15 +91,15 @@ export class Board {
     return this.#look.style
   }
 
-  /** In the colours that are right now. */
+  /** Repaints after the palette has changed. */
   recolour(): void {
     this.#repaint()
   }
 
-  /** Every snapshot, shown or not: what comes while the picture is held is part of the curves when it goes on. */
-  hear({ folder, picture }: Pick<Snapshot, 'folder' | 'picture'>): void {
-    if (picture !== this.#heard) this.#history.add(folder, picture)
-    this.#heard = picture
+  /** Adds a snapshot to the resource history. Also called while the display is frozen, so that the charts have no gap afterwards. */
+  record({ folder, picture }: Pick<AttachSnapshot, 'folder' | 'picture'>): void {
+    if (picture !== this.#lastRecorded) this.#history.add(folder, picture)
+    this.#lastRecorded = picture
   }
 
   show(view: TitleView): void {
@@ -107,18 +107,18 @@ export class Board {
     this.#draw()
   }
 
-  /** The terminal is as it was. */
+  /** Restores the terminal. */
   close(): void {
-    clearTimeout(this.#later ?? undefined)
+    clearTimeout(this.#retryTimer ?? undefined)
     this.#screen.destroy()
   }
 
-  /** As the lab does it: blessed stops itself alone, and waits for ever where the system does not let it. */
+  /** Handles ctrl-z like the lab's TUI. blessed's own handler stops only this process, and hangs if the OS ignores the signal. */
   #suspend(): void {
     const { program } = this.#screen
     const output = this.#output
     const { write } = output
-    // It gathers what it writes until the next turn, and mutes its output in this one.
+    // blessed buffers its writes until the next tick, but mutes its output in this one, so write unbuffered.
     program.flush()
     program.useBuffer = false
     program.pause()
@@ -127,11 +127,11 @@ export class Board {
       program.resume()
       this.#repaint()
     }
-    write.call(output, '', 'utf8', () => stopProcess(resumed))
+    write.call(output, '', 'utf8', () => suspendProcessGroup(resumed))
   }
 
   #repaint(): void {
-    this.#placed = ''
+    this.#layoutKey = ''
     this.#screen.alloc()
     this.#draw()
   }
@@ -139,105 +139,106 @@ export class Board {
   #scrollBy(step: number): void {
     const { picture } = this.#view
     const rows = (this.#layout?.nodes.rows ?? 0) - (this.#layout?.ruled === true ? 1 : 0)
-    const most = mostScroll(picture?.nodes.length ?? 0, rows)
-    this.#scroll = Math.min(most, Math.max(0, this.#scroll + step))
+    const maxOffset = maxScroll(picture?.nodes.length ?? 0, rows)
+    this.#scroll = Math.min(maxOffset, Math.max(0, this.#scroll + step))
     this.#draw()
   }
 
-  /** Of what came while the terminal took nothing only the newest is drawn. */
+  /** Draws the current view. While the terminal applies backpressure, intermediate frames are skipped. */
   #draw(): void {
-    clearTimeout(this.#later ?? undefined)
-    this.#later = this.#output.writableLength === 0 ? null : setTimeout(() => this.#draw(), BUSY_MS)
-    if (this.#later !== null) return
-    this.#place()
+    clearTimeout(this.#retryTimer ?? undefined)
+    this.#retryTimer = this.#output.writableLength === 0 ? null : setTimeout(() => this.#draw(), REDRAW_RETRY_MS)
+    if (this.#retryTimer !== null) return
+    this.#updateLayout()
     const { picture } = this.#view
     const layout = this.#layout
-    if (layout === null) this.#fill('title', [[span(`top needs ${LEAST.columns} columns and ${LEAST.rows} rows; q leaves`)]])
+    if (layout === null)
+      this.#setPane('title', [[span(`top needs ${MIN_TERMINAL_SIZE.columns} columns and ${MIN_TERMINAL_SIZE.rows} rows; q leaves`)]])
     else {
-      this.#fill('title', titleRows(this.#view, layout.title.columns, this.#style))
-      this.#fill('keys', [keyRow(layout.keys.columns, this.#style)])
-      if (picture !== null) this.#fillPicture(picture, layout)
+      this.#setPane('title', titleRows(this.#view, layout.title.columns, this.#style))
+      this.#setPane('keys', [keyHelpRow(layout.keys.columns, this.#style)])
+      if (picture !== null) this.#drawPanes(picture, layout)
     }
     this.#screen.render()
   }
 
-  #fillPicture(picture: Picture, layout: Layout): void {
+  #drawPanes(picture: DashboardScene, layout: DashboardLayout): void {
     const { nodes, messages, faults, log, ribbon, ruled } = layout
     const style = this.#style
     this.#drawCharts(picture, layout)
-    const scrolled = (area: Extent): readonly Row[] => nodesRows(picture, area, this.#scroll, style)
-    this.#fill('nodes', ruled ? ruledRows('nodes', nodes, style, scrolled) : scrolled(nodes))
-    this.#fill(
+    const scrolled = (area: PaneSize): readonly StyledRow[] => nodeTableRows(picture, area, this.#scroll, style)
+    this.#setPane('nodes', ruled ? ruledRows('nodes', nodes, style, scrolled) : scrolled(nodes))
+    this.#setPane(
       'messages',
-      ruledRows('messages a second', messages, style, (area) => messageRows(picture, area, style)),
+      ruledRows('messages a second', messages, style, (area) => messageRateRows(picture, area, style)),
     )
     if (faults !== null)
-      this.#fill(
+      this.#setPane(
         'faults',
-        ruledRows('broken now', faults, style, (area) => faultRows(picture, area, style)),
+        ruledRows('broken now', faults, style, (area) => activeFaultRows(picture, area, style)),
       )
-    this.#fill(
+    this.#setPane(
       'log',
-      ruledRows('faults and health', log, style, (area) => logRows(picture, area, style)),
+      ruledRows('faults and health', log, style, (area) => faultLogRows(picture, area, style)),
     )
-    this.#fill('ribbon', ribbonRows(picture, ribbon.columns, style))
+    this.#setPane('ribbon', healthTimelineRows(picture, ribbon.columns, style))
   }
 
-  #fill(name: PaneName, rows: readonly Row[]): void {
-    this.#boxes[name].setContent(painted(rows, this.#style))
+  #setPane(name: PaneName, rows: readonly StyledRow[]): void {
+    this.#boxes[name].setContent(toBlessedText(rows, this.#style))
   }
 
-  #drawCharts({ tempo, nowNs }: Picture, layout: Layout): void {
-    const seconds = layout.throughput.columns >= LONG_CHART ? 121 : 61
-    const { ok, failed, p50, p99 } = curves(tempo, nowNs, seconds)
+  #drawCharts({ tempo, nowNs }: DashboardScene, layout: DashboardLayout): void {
+    const seconds = layout.throughput.columns >= LONG_CHART_COLUMNS ? 121 : 61
+    const { ok, failed, p50, p99 } = throughputSeries(tempo, nowNs, seconds)
     this.#charts.throughput.draw(
-      [`ops/s: ${newest(ok, rateWords)} ok, ${newest(failed, rateWords)} not`],
+      [`ops/s: ${formatLatest(ok, formatRate)} ok, ${formatLatest(failed, formatRate)} not`],
       [
         { series: failed, colour: 'red' },
         { series: ok, colour: 'cyan' },
       ],
     )
     this.#charts.latency.draw(
-      [`latency, ms: p50 ${newest(p50, wholeMs)}, p99 ${newest(p99, wholeMs)}`],
+      [`latency, ms: p50 ${formatLatest(p50, formatLatencyMs)}, p99 ${formatLatest(p99, formatLatencyMs)}`],
       [
         { series: p50, colour: 'cyan' },
         { series: p99, colour: 'yellow' },
       ],
     )
-    const gauge = (name: ChartName, what: string, of: Gauge): void => {
+    const drawGauge = (name: ChartName, label: string, of: GaugeName): void => {
       if (layout[name] === null) return
       const { highest, mean, now } = this.#history.curves(of, nowNs, seconds)
       this.#charts[name].draw(
-        highestWords(now).map((words) => `${what}: ${words}`),
+        gaugeTitles(now).map((words) => `${label}: ${words}`),
         [
           { series: mean, colour: 'cyan' },
           { series: highest, colour: 'magenta' },
         ],
       )
     }
-    gauge('cpu', 'cpu, %', 'cpu')
-    gauge('memory', 'memory, MB', 'memory')
-    gauge('lag', this.#history.behindName, 'behind')
+    drawGauge('cpu', 'cpu, %', 'cpu')
+    drawGauge('memory', 'memory, MB', 'memory')
+    drawGauge('lag', this.#history.backlogName, 'behind')
   }
 
-  /** Anew only where the terminal, or the number of nodes, is another. */
-  #place(): void {
+  /** Recomputes the layout if the terminal size or the node count has changed. */
+  #updateLayout(): void {
     const [columns, rows] = [Number(this.#screen.width), Number(this.#screen.height)]
     const nodes = this.#view.picture?.nodes.length ?? 5
-    const wanted = `${columns} ${rows} ${nodes} ${this.#view.picture === null}`
-    if (wanted === this.#placed) return
-    this.#placed = wanted
-    this.#layout = layoutOf(columns, rows, nodes)
+    const layoutKey = `${columns} ${rows} ${nodes} ${this.#view.picture === null}`
+    if (layoutKey === this.#layoutKey) return
+    this.#layoutKey = layoutKey
+    this.#layout = dashboardLayout(columns, rows, nodes)
     for (const name of panes) this.#placePane(name, columns)
     for (const name of charts) this.#charts[name].place(this.#view.picture === null ? null : (this.#layout?.[name] ?? null))
   }
 
   #placePane(name: PaneName, columns: number): void {
     const box = this.#boxes[name]
-    const always = name === 'title' || name === 'keys'
+    const isAlwaysShown = name === 'title' || name === 'keys'
     const line = name === 'title' ? { left: 0, top: 0, columns, rows: 1 } : null
     const area = this.#layout === null ? line : this.#layout[name]
-    if (area === null || (this.#view.picture === null && !always)) {
+    if (area === null || (this.#view.picture === null && !isAlwaysShown)) {
       box.hide()
       return
     }
@@ -246,19 +247,19 @@ export class Board {
   }
 }
 
-/** The newest value that is not long past. */
-function newest(series: Series, words: (value: number) => string): string {
-  const value = series.slice(-NEWEST_SECONDS).findLast((one) => one !== null)
-  return value === undefined || value === null ? '-' : words(value)
+/** Formats the newest value of the last RECENT_SECONDS, or `-` if there is none. */
+function formatLatest(series: TimeSeries, format: (value: number) => string): string {
+  const value = series.slice(-RECENT_SECONDS).findLast((sample) => sample !== null)
+  return value === undefined || value === null ? '-' : format(value)
 }
 
-/** Whose it is, and that the lower line is the mean of all; and the same shorter. */
-function highestWords(now: GaugeCurves['now']): readonly string[] {
+/** Long and short title of a gauge chart: the highest value, its node, and the mean over all nodes. */
+function gaugeTitles(now: GaugeCurves['now']): readonly string[] {
   if (now === null) return ['-']
-  const words = `${rateOrWhole(now.highest)} (${now.node}), mean ${rateOrWhole(now.mean)}`
-  return [`highest ${words}`, words]
+  const text = `${formatGauge(now.highest)} (${now.node}), mean ${formatGauge(now.mean)}`
+  return [`highest ${text}`, text]
 }
 
-function rateOrWhole(value: number): string {
-  return Number.isInteger(value) ? String(value) : rateWords(value)
+function formatGauge(value: number): string {
+  return Number.isInteger(value) ? String(value) : formatRate(value)
 }

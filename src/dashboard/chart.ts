@@ -1,24 +1,24 @@
-/** A chart of the newest seconds in a frame: lines of braille by blessed-contrib, or bars of ASCII where braille cannot be shown. */
+/** A framed time-series chart: braille lines drawn by blessed-contrib, or ASCII bars on terminals without braille. */
 import blessed, { type Widgets } from 'blessed'
 import line, { type LineWidget } from 'blessed-contrib/lib/widget/charts/line.js'
 import { cutToWidth, textWidth } from '../lab/execute/text-width.ts'
-import type { Look } from '../ui/look.ts'
+import type { TerminalTheme } from '../ui/look.ts'
 import type { PaletteName } from '../ui/palette.ts'
 import { sparkRows } from '../ui/screen/draw/spark.ts'
 import type { Style } from '../ui/style.ts'
-import type { Area } from './layout.ts'
-import { niceTop, peakOf, type Series } from './series.ts'
+import type { Rect } from './layout.ts'
+import { roundAxisMax, seriesMax, type TimeSeries } from './series.ts'
 
-export interface Curve {
-  readonly series: Series
-  /** Of the eight that blessed-contrib knows by name. */
+export interface ChartCurve {
+  readonly series: TimeSeries
+  /** One of the eight colour names that blessed-contrib accepts. */
   readonly colour: 'cyan' | 'yellow' | 'red' | 'blue' | 'magenta'
 }
 
-const EDGES: Readonly<Record<PaletteName, string>> = { dark: '#9e9e9e', light: '#626262', sixteen: 'grey' }
+const BORDER_COLOURS: Readonly<Record<PaletteName, string>> = { dark: '#9e9e9e', light: '#626262', sixteen: 'grey' }
 
-/** On a light ground as dark as words are there, as red, green and blue; elsewhere by name. */
-const DARK_LINES: Readonly<Record<Curve['colour'], Rgb>> = {
+/** RGB line colours for a light background, as dark as the text there. Other palettes use the colour names. */
+const LIGHT_THEME_LINES: Readonly<Record<ChartCurve['colour'], Rgb>> = {
   cyan: [0, 95, 135],
   yellow: [135, 95, 0],
   red: [175, 0, 0],
@@ -27,27 +27,27 @@ const DARK_LINES: Readonly<Record<Curve['colour'], Rgb>> = {
 }
 type Rgb = readonly [number, number, number]
 
-function lineIn(palette: PaletteName | undefined, colour: Curve['colour']): Curve['colour'] | Rgb {
-  return palette === 'light' ? DARK_LINES[colour] : colour
+function lineColour(palette: PaletteName | undefined, colour: ChartCurve['colour']): ChartCurve['colour'] | Rgb {
+  return palette === 'light' ? LIGHT_THEME_LINES[colour] : colour
 }
 
-/** Of the upper edge: corners, a piece of line beside each, and the blanks around the title. */
+/** Cells of the top border that the title cannot use: corners, a dash beside each, and padding. */
 const FRAME_CELLS = 6
-/** Between two labels of the axis of time. */
+/** Distance between labels on the time axis. */
 const LABEL_EVERY_SECONDS = 20
 
-export class Chart {
-  readonly #look: Look
+export class LineChart {
+  readonly #look: TerminalTheme
   readonly #line: LineWidget | null
   readonly #box: Widgets.BoxElement
 
-  constructor(screen: Widgets.Screen, look: Look) {
+  constructor(screen: Widgets.Screen, look: TerminalTheme) {
     const { style } = look
     this.#look = look
     const frame: Widgets.BoxOptions = {
       border: { type: 'line' },
       wrap: false,
-      ...(style.colour ? { style: { border: { fg: EDGES[style.palette ?? 'dark'] } } } : {}),
+      ...(style.colour ? { style: { border: { fg: BORDER_COLOURS[style.palette ?? 'dark'] } } } : {}),
     }
     this.#line = style.ascii
       ? null
@@ -61,8 +61,8 @@ export class Chart {
     return this.#look.style
   }
 
-  /** Null: not at all. */
-  place(area: Area | null): void {
+  /** Moves and resizes the chart; null hides it. */
+  place(area: Rect | null): void {
     if (area === null) {
       this.#box.hide()
       return
@@ -70,23 +70,23 @@ export class Chart {
     const { left, top, columns, rows } = area
     this.#box.show()
     Object.assign(this.#box, { left, top, width: columns, height: rows })
-    // Only this makes it a canvas of the new size.
+    // The widget resizes its canvas only on the `attach` event.
     this.#line?.emit('attach')
   }
 
-  /** `titles`: the same in fewer and fewer words. */
-  draw(titles: readonly string[], curves: readonly Curve[]): void {
+  /** `titles` holds alternative titles, longest first. */
+  draw(titles: readonly string[], curves: readonly ChartCurve[]): void {
     const { colour, palette = 'dark' } = this.#style
-    if (colour) this.#box.style.border.fg = EDGES[palette]
-    const top = niceTop(peakOf(...curves.map(({ series }) => series)))
-    // Bars have no axis of their own.
-    const told = this.#line === null ? titles.map((title) => `${title}, top ${top}`) : titles
-    this.#box.setLabel(` ${fittingTitle(told, Number(this.#box.width) - FRAME_CELLS)} `)
+    if (colour) this.#box.style.border.fg = BORDER_COLOURS[palette]
+    const top = roundAxisMax(seriesMax(...curves.map(({ series }) => series)))
+    // ASCII bars have no y-axis, so the title gives the scale.
+    const fullTitles = this.#line === null ? titles.map((title) => `${title}, top ${top}`) : titles
+    this.#box.setLabel(` ${fitTitle(fullTitles, Number(this.#box.width) - FRAME_CELLS)} `)
     if (this.#line === null) this.#drawBars(curves, top)
     else this.#drawLines(this.#line, curves, top)
   }
 
-  #drawLines(widget: LineWidget, curves: readonly Curve[], top: number): void {
+  #drawLines(widget: LineWidget, curves: readonly ChartCurve[], top: number): void {
     widget.options.maxY = top
     const seconds = curves[0]?.series.length ?? 0
     const x = Array.from({ length: seconds }, (_, at) => (at === seconds - 1 ? 'now' : `-${seconds - 1 - at}s`))
@@ -94,32 +94,32 @@ export class Chart {
       curves.map(({ series, colour }) => ({
         title: '',
         x,
-        y: joined(series),
-        style: { line: this.#style.colour ? lineIn(this.#style.palette, colour) : 'normal' },
+        y: toPlotValues(series),
+        style: { line: this.#style.colour ? lineColour(this.#style.palette, colour) : 'normal' },
       })),
     )
   }
 
-  /** The last curve is the highest: the other ones would hide in its bars. */
-  #drawBars(curves: readonly Curve[], top: number): void {
+  /** Draws only the last curve, which is the highest: its bars would hide the others. */
+  #drawBars(curves: readonly ChartCurve[], top: number): void {
     const { width, height } = this.#box
     const [columns, rows] = [Number(width) - 2, Number(height) - 2]
     this.#box.setContent(sparkRows(curves.at(-1)?.series ?? [], columns, rows, this.#style, top).join('\n'))
   }
 }
 
-/** The first that fits, else as many parts of the last as do: blessed would break it into the chart. */
-export function fittingTitle(titles: readonly string[], cells: number): string {
-  const whole = titles.find((title) => textWidth(title) <= cells)
-  if (whole !== undefined) return whole
+/** Returns the first title that fits, or else the last one truncated at a comma. blessed would wrap a longer title into the chart. */
+export function fitTitle(titles: readonly string[], cells: number): string {
+  const fitting = titles.find((title) => textWidth(title) <= cells)
+  if (fitting !== undefined) return fitting
   const parts = (titles.at(-1) ?? '').split(', ')
   while (parts.length > 1 && textWidth(parts.join(', ')) > cells) parts.pop()
   return cutToWidth(parts.join(', '), cells)
 }
 
 /**
- * By itself it leaves some of the frame empty. A canvas of one row more than is seen puts the labels of the axis, which stand above its last row,
- * into the last one that is.
+ * Makes the widget fill its frame, which by default it does not. The canvas is one row taller than the visible area, because the axis
+ * labels are drawn above the canvas's last row.
  */
 function fillFrame(widget: LineWidget): void {
   widget.calcSize = () => {
@@ -137,7 +137,7 @@ const AXES = {
   wholeNumbersOnly: false,
 } as const
 
-/** A gap stays a gap, but a value that stands alone is as wide as a second, else no line would go through it. */
-function joined(series: Series): number[] {
+/** Converts gaps to NaN, but repeats each value into the next empty second, because an isolated point would draw no line. */
+function toPlotValues(series: TimeSeries): number[] {
   return series.map((value, at) => value ?? series[at - 1] ?? Number.NaN)
 }

@@ -1,9 +1,12 @@
-/** What is used of blessed-contrib: its own types do not compile, and only the parts that are named are bundled. */
+/**
+ * Types for the one blessed-contrib widget in use. The package's own types do not compile, and a deep import keeps the rest out of the
+ * bundle.
+ */
 declare module 'blessed-contrib/lib/widget/charts/line.js' {
   import type { Widgets } from 'blessed'
 
   export interface LineOptions extends Widgets.BoxOptions {
-    /** Colours by name, or `normal` for the ground's own. */
+    /** Colour names, or `normal` for the terminal's default. */
     readonly style: Widgets.BoxOptions['style'] & { readonly line: string; readonly text: string; readonly baseline: string }
     readonly xLabelPadding: number
     readonly xPadding: number
@@ -17,19 +20,19 @@ declare module 'blessed-contrib/lib/widget/charts/line.js' {
   export interface LineData {
     readonly title: string
     readonly x: readonly string[]
-    /** NaN is a gap. */
+    /** NaN leaves a gap in the line. */
     readonly y: readonly number[]
-    /** By name, or as red, green and blue. */
+    /** A colour name or an RGB triple. */
     readonly style: { readonly line: string | readonly [number, number, number] }
   }
 
   export interface LineWidget extends Widgets.BoxElement {
     options: LineOptions
-    /** In dots: two a column, four a row. */
+    /** Size in braille dots: two per column, four per row. */
     canvasSize: { readonly width: number; readonly height: number }
-    /** Called whenever it is attached. */
+    /** Called on every `attach` event. */
     calcSize: () => void
-    /** Throws a string before the widget is on a screen. */
+    /** Throws a string if the widget is not yet on a screen. */
     setData(data: readonly LineData[]): void
   }
 

@@ -1,69 +1,68 @@
-/** Stays with a lab, and finds the next one when it ends. */
-import type { Hello, Snapshot } from '../lab/attach/protocol.ts'
-import { type Attached, attach } from './attachment.ts'
-import { candidates, nothingFound, successors, type Target } from './finding.ts'
+/** Keeps the dashboard connected to a lab, and connects to the next lab when that one ends. */
+import type { AttachHello, AttachSnapshot } from '../lab/attach/protocol.ts'
+import { type AttachedLab, attachToLab } from './attachment.ts'
+import { candidateSockets, type LabTarget, noLabMessage, successorSockets } from './finding.ts'
 
-export interface View {
-  /** Null before the first lab. Of a lab that has ended its last ones stay. */
-  readonly hello: Hello | null
-  readonly snapshot: Snapshot | null
+export interface WatcherView {
+  /** Null until the first lab connects. The last hello and snapshot are kept after a lab ends. */
+  readonly hello: AttachHello | null
+  readonly snapshot: AttachSnapshot | null
   readonly phase: 'waiting' | 'attached'
-  /** Why it waits, or null. */
+  /** Message to show while waiting for a lab; null while attached. */
   readonly note: string | null
-  /** When the newest snapshot came, on `now`. */
-  readonly heardMs: number
+  /** Arrival time of the newest snapshot, on the `now` clock. */
+  readonly receivedMs: number
 }
 
-export interface FollowerOptions {
+export interface LabWatcherOptions {
   readonly folder: string
-  readonly target: Target
+  readonly target: LabTarget
   now(): number
-  changed(view: View): void
+  changed(view: WatcherView): void
 }
 
-const LOOK_AGAIN_MS = 400
+const POLL_INTERVAL_MS = 400
 
-export class Follower {
-  readonly #options: FollowerOptions
-  #view: View
-  #attached: Attached | null = null
+export class LabWatcher {
+  readonly #options: LabWatcherOptions
+  #view: WatcherView
+  #attached: AttachedLab | null = null
   #timer: NodeJS.Timeout | null = null
-  /** The lab that ended last, if one was asked for. */
+  /** The lab that ended last. Set only if the user asked for a specific lab. */
   #ended: { readonly path: string; readonly sinceMs: number } | null = null
   #closed = false
 
-  constructor(options: FollowerOptions) {
+  constructor(options: LabWatcherOptions) {
     this.#options = options
-    this.#view = { hello: null, snapshot: null, phase: 'waiting', note: null, heardMs: options.now() }
+    this.#view = { hello: null, snapshot: null, phase: 'waiting', note: null, receivedMs: options.now() }
   }
 
-  get view(): View {
+  get view(): WatcherView {
     return this.#view
   }
 
-  /** Looks once; answers why there is none, or null when it is attached. */
-  async find(): Promise<string | null> {
+  /** Makes one attempt to connect. Returns the reason for failure, or null on success. */
+  async connect(): Promise<string | null> {
     const { folder, target } = this.#options
-    const paths = this.#ended === null ? candidates(folder, target) : successors(folder, this.#ended)
-    let why: string | null = null
+    const paths = this.#ended === null ? candidateSockets(folder, target) : successorSockets(folder, this.#ended)
+    let reason: string | null = null
     for (const path of paths) {
       if (this.#closed) return null
-      why = await this.#try(path)
-      if (why === null) return null
+      reason = await this.#tryAttach(path)
+      if (reason === null) return null
     }
-    return why ?? nothingFound(target)
+    return reason ?? noLabMessage(target)
   }
 
-  /** Looks again and again until it is attached. */
-  wait(note: string): void {
+  pollUntilConnected(note: string): void {
     if (this.#closed) return
-    this.#change({ phase: 'waiting', note })
+    this.#update({ phase: 'waiting', note })
     this.#timer = setTimeout(() => {
       this.#timer = null
-      void this.find().then((why) => {
-        if (why !== null && this.#timer === null) this.wait(note)
+      void this.connect().then((reason) => {
+        if (reason !== null && this.#timer === null) this.pollUntilConnected(note)
       })
-    }, LOOK_AGAIN_MS)
+    }, POLL_INTERVAL_MS)
   }
 
   close(): void {
@@ -73,11 +72,11 @@ export class Follower {
     this.#attached?.close()
   }
 
-  async #try(path: string): Promise<string | null> {
-    const outcome = await attach(path, {
-      hello: (hello) => this.#change({ hello, snapshot: null, phase: 'attached', note: null, heardMs: this.#options.now() }),
-      snapshot: (snapshot) => this.#change({ snapshot, heardMs: this.#options.now() }),
-      ended: (how) => this.#over(path, how),
+  async #tryAttach(path: string): Promise<string | null> {
+    const outcome = await attachToLab(path, {
+      hello: (hello) => this.#update({ hello, snapshot: null, phase: 'attached', note: null, receivedMs: this.#options.now() }),
+      snapshot: (snapshot) => this.#update({ snapshot, receivedMs: this.#options.now() }),
+      ended: (how) => this.#onEnded(path, how),
     })
     if (outcome.kind === 'refused') return outcome.why
     if (this.#closed) {
@@ -88,16 +87,16 @@ export class Follower {
     return null
   }
 
-  #over(path: string, how: 'ended' | 'lost'): void {
+  #onEnded(path: string, how: 'ended' | 'lost'): void {
     this.#attached = null
-    // A lab that takes its place may have begun before this one was quite over.
+    // Search from the old lab's start time, because its successor may have started before it exited.
     const sinceMs = Date.parse(this.#view.hello?.startedAt ?? '')
     if (this.#options.target.kind !== 'newest') this.#ended = { path, sinceMs }
     const name = this.#view.hello === null ? 'the lab' : `lab ${this.#view.hello.pid}`
-    this.wait(how === 'ended' ? `${name} has ended; waiting for the next` : `${name} is gone; waiting for the next`)
+    this.pollUntilConnected(how === 'ended' ? `${name} has ended; waiting for the next` : `${name} is gone; waiting for the next`)
   }
 
-  #change(change: Partial<View>): void {
+  #update(change: Partial<WatcherView>): void {
     this.#view = { ...this.#view, ...change }
     if (!this.#closed) this.#options.changed(this.#view)
   }

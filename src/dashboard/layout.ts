@@ -1,48 +1,48 @@
-/** Where each pane stands: rows and columns of the terminal to rectangles. */
+/** Computes the rectangle of each dashboard pane from the terminal size. */
 
-export interface Area {
+export interface Rect {
   readonly left: number
   readonly top: number
   readonly columns: number
   readonly rows: number
 }
 
-export interface Layout {
-  readonly title: Area
-  readonly throughput: Area
-  readonly latency: Area
-  /** The machine's charts, where there is room for them: their newest numbers stand with the nodes. */
-  readonly cpu: Area | null
-  readonly memory: Area | null
-  readonly lag: Area | null
-  readonly nodes: Area
-  readonly messages: Area
-  /** On a high and wide screen only; elsewhere the title says it. */
-  readonly faults: Area | null
-  readonly log: Area
-  readonly ribbon: Area
-  readonly keys: Area
-  /** Whether the nodes have a rule with their name above the heads of their columns. */
+export interface DashboardLayout {
+  readonly title: Rect
+  readonly throughput: Rect
+  readonly latency: Rect
+  /** The resource charts are null if there is no room; the node table still shows their current values. */
+  readonly cpu: Rect | null
+  readonly memory: Rect | null
+  readonly lag: Rect | null
+  readonly nodes: Rect
+  readonly messages: Rect
+  /** The list of active faults, on tall and wide screens only. Otherwise only the title shows them. */
+  readonly faults: Rect | null
+  readonly log: Rect
+  readonly ribbon: Rect
+  readonly keys: Rect
+  /** Whether the node table has a titled rule above its header row. */
   readonly ruled: boolean
 }
 
-export const LEAST = { columns: 60, rows: 20 } as const
-const WIDE = 120
-const HIGH = 30
+export const MIN_TERMINAL_SIZE = { columns: 60, rows: 20 } as const
+const WIDE_COLUMNS = 120
+const TALL_ROWS = 30
 const TITLE_ROWS = 3
-/** The band and the marks below it. */
+/** The health timeline and the row of fault marks below it. */
 const RIBBON_ROWS = 2
-/** With their frame; below eight a chart has no room for its line. */
+/** Chart height including the frame. Below eight rows there is no room for the curve. */
 const CHART_ROWS = { least: 8, most: 18 } as const
-/** Of two lines of charts each has this at least. */
-const EACH_ROWS = 10
-/** The rule and three lines. */
+/** Minimum chart height when charts are stacked in two rows. */
+const MIN_STACKED_CHART_ROWS = 10
+/** A rule and three log lines. */
 const LOG_ROWS = 4
 
-/** Null where there is no room for a picture. */
-export function layoutOf(columns: number, rows: number, nodes: number): Layout | null {
-  if (columns < LEAST.columns || rows < LEAST.rows) return null
-  const ruled = rows >= HIGH
+/** Returns null if the terminal is too small. */
+export function dashboardLayout(columns: number, rows: number, nodes: number): DashboardLayout | null {
+  if (columns < MIN_TERMINAL_SIZE.columns || rows < MIN_TERMINAL_SIZE.rows) return null
+  const ruled = rows >= TALL_ROWS
   const middle = rows - TITLE_ROWS - RIBBON_ROWS - 1
   const table = nodes + (ruled ? 2 : 1)
   return {
@@ -50,31 +50,31 @@ export function layoutOf(columns: number, rows: number, nodes: number): Layout |
     ribbon: { left: 0, top: rows - 1 - RIBBON_ROWS, columns, rows: RIBBON_ROWS },
     keys: { left: 0, top: rows - 1, columns, rows: 1 },
     ruled,
-    ...(columns >= WIDE ? wide(columns, middle, table) : narrow(columns, middle, table)),
+    ...(columns >= WIDE_COLUMNS ? wideLayout(columns, middle, table) : narrowLayout(columns, middle, table)),
   }
 }
 
-type Middle = Omit<Layout, 'title' | 'ribbon' | 'keys' | 'ruled'>
+type MiddlePanes = Omit<DashboardLayout, 'title' | 'ribbon' | 'keys' | 'ruled'>
 
-/** Charts, nodes, and below them messages beside the log. */
-function narrow(columns: number, rows: number, table: number): Middle {
+/** From top to bottom: charts, the node table, then message rates beside the log. */
+function narrowLayout(columns: number, rows: number, table: number): MiddlePanes {
   const half = Math.floor(columns / 2)
   const tableRows = Math.min(table, Math.max(4, rows - CHART_ROWS.least - LOG_ROWS))
   const free = rows - tableRows - LOG_ROWS * 2
-  const two = free >= EACH_ROWS * 2
-  const chartRows = two ? Math.min(CHART_ROWS.most, Math.floor(free / 2)) : clamp(Math.floor((rows - tableRows) / 2), CHART_ROWS)
-  const charts = two ? chartRows * 2 : chartRows
+  const isStacked = free >= MIN_STACKED_CHART_ROWS * 2
+  const chartRows = isStacked ? Math.min(CHART_ROWS.most, Math.floor(free / 2)) : clamp(Math.floor((rows - tableRows) / 2), CHART_ROWS)
+  const charts = isStacked ? chartRows * 2 : chartRows
   const top = TITLE_ROWS + charts + tableRows
   const rest = rows - charts - tableRows
   const messages = Math.floor(columns * 0.42)
-  const left = (line: number): Area => ({ left: 0, top: TITLE_ROWS + line * chartRows, columns: half, rows: chartRows })
-  const right = (line: number): Area => ({ ...left(line), left: half, columns: columns - half })
+  const left = (line: number): Rect => ({ left: 0, top: TITLE_ROWS + line * chartRows, columns: half, rows: chartRows })
+  const right = (line: number): Rect => ({ ...left(line), left: half, columns: columns - half })
   return {
     throughput: left(0),
     latency: right(0),
-    cpu: two ? left(1) : null,
+    cpu: isStacked ? left(1) : null,
     memory: null,
-    lag: two ? right(1) : null,
+    lag: isStacked ? right(1) : null,
     nodes: { left: 0, top: TITLE_ROWS + charts, columns, rows: tableRows },
     messages: { left: 0, top, columns: messages - 1, rows: rest },
     faults: null,
@@ -82,20 +82,20 @@ function narrow(columns: number, rows: number, table: number): Middle {
   }
 }
 
-/** Charts and messages in one line, the machine's charts in the next; nodes, what is broken below them, and the log beside both. */
-function wide(columns: number, rows: number, table: number): Middle {
+/** From top to bottom: charts and message rates, resource charts, then the node table and active faults beside the log. */
+function wideLayout(columns: number, rows: number, table: number): MiddlePanes {
   const third = Math.floor(columns / 3)
   const free = rows - Math.max(table + LOG_ROWS, LOG_ROWS * 2)
-  const two = free >= EACH_ROWS * 2
-  const chartRows = two ? Math.min(CHART_ROWS.most, Math.floor(free / 2)) : clamp(Math.min(free, Math.floor(rows * 0.45)), CHART_ROWS)
-  const charts = two ? chartRows * 2 : chartRows
+  const isStacked = free >= MIN_STACKED_CHART_ROWS * 2
+  const chartRows = isStacked ? Math.min(CHART_ROWS.most, Math.floor(free / 2)) : clamp(Math.min(free, Math.floor(rows * 0.45)), CHART_ROWS)
+  const charts = isStacked ? chartRows * 2 : chartRows
   const top = TITLE_ROWS + charts
   const rest = rows - charts
   const left = Math.floor(columns * 0.64)
-  // What is left below the nodes says what is broken, where two lines of it fit.
+  // Use the space below the node table for active faults, if at least two fit.
   const spare = rest - table
   const faults = spare >= 3 ? { left: 0, top: top + table, columns: left - 1, rows: spare } : null
-  const chart = (line: number, at: number): Area => ({
+  const chart = (line: number, at: number): Rect => ({
     left: at * third,
     top: TITLE_ROWS + line * chartRows,
     columns: third,
@@ -105,9 +105,9 @@ function wide(columns: number, rows: number, table: number): Middle {
   return {
     throughput: chart(0, 0),
     latency: chart(0, 1),
-    cpu: two ? chart(1, 0) : null,
-    memory: two ? chart(1, 1) : null,
-    lag: two ? { ...chart(1, 2), columns: last } : null,
+    cpu: isStacked ? chart(1, 0) : null,
+    memory: isStacked ? chart(1, 1) : null,
+    lag: isStacked ? { ...chart(1, 2), columns: last } : null,
     messages: { left: third * 2 + 1, top: TITLE_ROWS, columns: last - 1, rows: chartRows },
     nodes: { left: 0, top, columns: left - 1, rows: faults === null ? rest : table },
     faults,

@@ -1,17 +1,17 @@
-/** Bytes of a stream to whole lines, of a bounded length. */
-export class LineSplitter {
-  readonly #most: number
-  #rest = ''
+/** Splits streamed text into lines, with a limit on the length of an unfinished line. */
+export class BoundedLineSplitter {
+  readonly #maxLength: number
+  #partial = ''
 
-  constructor(most: number) {
-    this.#most = most
+  constructor(maxLength: number) {
+    this.#maxLength = maxLength
   }
 
-  /** The lines that ended in `text`. Throws when one becomes too long: whoever writes it does not speak our language. */
-  take(text: string): readonly string[] {
-    const lines = `${this.#rest}${text}`.split('\n')
-    this.#rest = lines.pop() ?? ''
-    if (this.#rest.length > this.#most) throw new Error(`a line of more than ${this.#most} characters`)
+  /** Returns the lines that `text` completes. Throws if the unfinished line exceeds the limit. */
+  feed(text: string): readonly string[] {
+    const lines = `${this.#partial}${text}`.split('\n')
+    this.#partial = lines.pop() ?? ''
+    if (this.#partial.length > this.#maxLength) throw new Error(`a line of more than ${this.#maxLength} characters`)
     return lines
   }
 }

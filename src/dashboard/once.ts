@@ -1,17 +1,17 @@
-/** One snapshot as text, for pipes and for those who read with their ears. */
-import type { Picture } from '../lab/attach/protocol.ts'
-import { wholeMs } from '../ui/screen/panes/numbers.ts'
-import { type Row, renderRow, type Style, span } from '../ui/style.ts'
-import type { Target } from './finding.ts'
-import { Follower, type View } from './follower.ts'
-import { type Extent, faultRows, logRows, messageRows, rateWords, ruledRows } from './panes/lists.ts'
-import { nodesRows } from './panes/nodes.ts'
+/** Renders one dashboard snapshot as plain text, for pipes and screen readers. */
+import type { DashboardScene } from '../lab/attach/protocol.ts'
+import { formatLatencyMs } from '../ui/screen/panes/numbers.ts'
+import { renderRow, type Style, type StyledRow, span } from '../ui/style.ts'
+import type { LabTarget } from './finding.ts'
+import { LabWatcher, type WatcherView } from './follower.ts'
+import { activeFaultRows, faultLogRows, formatRate, messageRateRows, type PaneSize, ruledRows } from './panes/lists.ts'
+import { nodeTableRows } from './panes/nodes.ts'
 import { titleRows } from './panes/title.ts'
-import { curves } from './series.ts'
+import { throughputSeries } from './series.ts'
 
-export interface OnceOptions {
+export interface TextSnapshotOptions {
   readonly folder: string
-  readonly target: Target
+  readonly target: LabTarget
   readonly wait: boolean
   readonly style: Style
 }
@@ -20,54 +20,55 @@ const COLUMNS = 110
 const LINES = { messages: 12, log: 20, nodes: 130 } as const
 const SECONDS = 10
 
-/** The text, or why there is none. */
+/** Returns the text, or the reason why no lab was found. */
 export async function snapshotText({
   folder,
   target,
   wait,
   style,
-}: OnceOptions): Promise<{ readonly text: string } | { readonly missing: string }> {
-  let seen: (view: View) => void = () => {}
-  const first = new Promise<View>((resolve) => {
-    seen = resolve
+}: TextSnapshotOptions): Promise<{ readonly text: string } | { readonly missing: string }> {
+  let resolveFirst: (view: WatcherView) => void = () => {}
+  const first = new Promise<WatcherView>((resolve) => {
+    resolveFirst = resolve
   })
-  const changed = (view: View): void => {
-    if (view.snapshot !== null) seen(view)
+  const changed = (view: WatcherView): void => {
+    if (view.snapshot !== null) resolveFirst(view)
   }
-  const follower = new Follower({ folder, target, now: () => performance.now(), changed })
-  const missing = await follower.find()
+  const watcher = new LabWatcher({ folder, target, now: () => performance.now(), changed })
+  const missing = await watcher.connect()
   if (missing !== null && !wait) return { missing }
-  if (missing !== null) follower.wait(missing)
+  if (missing !== null) watcher.pollUntilConnected(missing)
   const { hello, snapshot } = await first
-  follower.close()
+  watcher.close()
   const view = { hello, note: null, silentSeconds: 0, paused: false }
   const picture = snapshot?.picture ?? null
-  const rows = [...titleRows({ ...view, picture }, COLUMNS, style), ...(picture === null ? [] : body(picture, style))]
+  const rows = [...titleRows({ ...view, picture }, COLUMNS, style), ...(picture === null ? [] : bodyRows(picture, style))]
   return {
     text: rows.map((row) => renderRow(row, style).trimEnd()).join('\n'),
   }
 }
 
-function body(picture: Picture, style: Style): readonly Row[] {
-  const area = (rows: number): Extent => ({ columns: COLUMNS, rows })
+function bodyRows(picture: DashboardScene, style: Style): readonly StyledRow[] {
+  const area = (rows: number): PaneSize => ({ columns: COLUMNS, rows })
   return [
-    tempoRow(picture, style),
+    throughputRow(picture, style),
     [],
-    ...nodesRows(picture, area(LINES.nodes), 0, style),
-    ...ruledRows('messages a second', area(LINES.messages + 1), style, (inside) => messageRows(picture, inside, style)),
-    ...ruledRows('broken now', area(LINES.log + 1), style, (inside) => faultRows(picture, inside, style)),
-    ...ruledRows('faults and health', area(LINES.log + 1), style, (inside) => logRows(picture, inside, style)),
+    ...nodeTableRows(picture, area(LINES.nodes), 0, style),
+    ...ruledRows('messages a second', area(LINES.messages + 1), style, (inside) => messageRateRows(picture, inside, style)),
+    ...ruledRows('broken now', area(LINES.log + 1), style, (inside) => activeFaultRows(picture, inside, style)),
+    ...ruledRows('faults and health', area(LINES.log + 1), style, (inside) => faultLogRows(picture, inside, style)),
   ]
 }
 
-function tempoRow({ tempo, nowNs }: Picture, style: Style): Row {
-  const { ok, failed, p50, p99 } = curves(tempo, nowNs, SECONDS)
-  const known = (series: readonly (number | null)[]): readonly number[] => series.filter((value) => value !== null)
+function throughputRow({ tempo, nowNs }: DashboardScene, style: Style): StyledRow {
+  const { ok, failed, p50, p99 } = throughputSeries(tempo, nowNs, SECONDS)
+  const measured = (series: readonly (number | null)[]): readonly number[] => series.filter((value) => value !== null)
   const rate = (series: readonly (number | null)[]): string => {
-    const values = known(series)
-    return rateWords(values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length)
+    const values = measured(series)
+    return formatRate(values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length)
   }
-  const worst = (series: readonly (number | null)[]): string => (known(series).length === 0 ? '-' : wholeMs(Math.max(...known(series))))
+  const worst = (series: readonly (number | null)[]): string =>
+    measured(series).length === 0 ? '-' : formatLatencyMs(Math.max(...measured(series)))
   const dot = style.ascii ? '|' : '·'
   return [
     span(`last ${SECONDS} s: ${rate(ok)} ok and ${rate(failed)} not a second ${dot} p50 ${worst(p50)} ms, p99 ${worst(p99)} ms at worst`),

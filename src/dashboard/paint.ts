@@ -1,16 +1,16 @@
-/** Rows as blessed reads them: text with the escape sequences of its own tones. */
-import { drawable, type Row, renderRow, type Style } from '../ui/style.ts'
+/** Converts styled rows to text with the escape sequences that blessed understands. */
+import { renderRow, type Style, type StyledRow, toDisplayable } from '../ui/style.ts'
 
-/** It knows no dim, which the sixteen colours have for grey words. */
+/** blessed does not support the dim attribute, which the 16-colour palette uses for grey text. */
 const GREY = '\x1b[90m'
-const PLAIN = '\x1b[0m'
+const RESET = '\x1b[0m'
 
-export function painted(rows: readonly Row[], style: Style): string {
+export function toBlessedText(rows: readonly StyledRow[], style: Style): string {
   return rows
     .map((row) =>
       row
-        .map((one) =>
-          one.tone === 'dim' && style.palette === 'sixteen' ? grey(drawable(one.text, style), style) : renderRow([one], style),
+        .map((part) =>
+          part.tone === 'dim' && style.palette === 'sixteen' ? grey(toDisplayable(part.text, style), style) : renderRow([part], style),
         )
         .join(''),
     )
@@ -18,5 +18,5 @@ export function painted(rows: readonly Row[], style: Style): string {
 }
 
 function grey(text: string, { colour }: Style): string {
-  return colour && text !== '' ? `${GREY}${text}${PLAIN}` : text
+  return colour && text !== '' ? `${GREY}${text}${RESET}` : text
 }

@@ -1,35 +1,39 @@
-/** What charts draw: a value for each second up to now, null where nothing was measured. */
-import type { TempoSlice } from '../lab/attach/protocol.ts'
+/** Turns throughput samples into chart series: one value per second, null where nothing was measured. */
+import type { ThroughputSlice } from '../lab/attach/protocol.ts'
 
-export type Series = readonly (number | null)[]
+export type TimeSeries = readonly (number | null)[]
 
 const SECOND_NS = 1_000_000_000
 
-export interface Curves {
-  readonly ok: Series
-  /** Refused, and without an answer. */
-  readonly failed: Series
-  readonly p50: Series
-  readonly p99: Series
+export interface ThroughputSeries {
+  readonly ok: TimeSeries
+  /** Operations per second that failed or had an unknown outcome. */
+  readonly failed: TimeSeries
+  readonly p50: TimeSeries
+  readonly p99: TimeSeries
 }
 
-/** The newest `seconds`. A point counts for all the time since the one before it: a quiet cluster tells its tempo seldom. */
-export function curves(tempo: readonly TempoSlice[], nowNs: number, seconds: number): Curves {
-  const slots = Array.from({ length: seconds }, (): Slot => ({ ms: 0, ok: 0, failed: 0, p50: null, p99: null }))
-  // Whole seconds, so that a curve moves by whole slots. The one that is not over yet would always fall.
+/**
+ * Returns the last `seconds` seconds. Each sample is spread over the whole interval that it covers, because an idle cluster is sampled
+ * rarely.
+ */
+export function throughputSeries(tempo: readonly ThroughputSlice[], nowNs: number, seconds: number): ThroughputSeries {
+  const buckets = Array.from({ length: seconds }, (): Bucket => ({ ms: 0, ok: 0, failed: 0, p50: null, p99: null }))
+  // Align to whole seconds so that curves scroll by whole buckets. Omit the current second, whose partial count would look like a drop.
   const first = Math.floor(nowNs / SECOND_NS) - seconds
-  for (const point of tempo) spread(slots, point, first)
-  const rate = (count: (slot: Slot) => number): Series => slots.map((slot) => (slot.ms === 0 ? null : (count(slot) * 1_000) / slot.ms))
+  for (const point of tempo) addToBuckets(buckets, point, first)
+  const rate = (count: (bucket: Bucket) => number): TimeSeries =>
+    buckets.map((bucket) => (bucket.ms === 0 ? null : (count(bucket) * 1_000) / bucket.ms))
   return {
     ok: rate(({ ok }) => ok),
     failed: rate(({ failed }) => failed),
-    p50: slots.map(({ p50 }) => p50),
-    p99: slots.map(({ p99 }) => p99),
+    p50: buckets.map(({ p50 }) => p50),
+    p99: buckets.map(({ p99 }) => p99),
   }
 }
 
-interface Slot {
-  /** How much of the second was measured. */
+interface Bucket {
+  /** Milliseconds of this second that samples cover. */
   ms: number
   ok: number
   failed: number
@@ -37,35 +41,35 @@ interface Slot {
   p99: number | null
 }
 
-function spread(slots: readonly Slot[], { atNs, ms, ok, fail, info, p50Ms, p99Ms }: TempoSlice, first: number): void {
+function addToBuckets(buckets: readonly Bucket[], { atNs, ms, ok, fail, info, p50Ms, p99Ms }: ThroughputSlice, first: number): void {
   if (ms <= 0) return
   const fromNs = atNs - ms * 1e6
-  const last = Math.min(slots.length - 1, Math.ceil(atNs / SECOND_NS) - 1 - first)
+  const last = Math.min(buckets.length - 1, Math.ceil(atNs / SECOND_NS) - 1 - first)
   for (let at = Math.max(0, Math.floor(fromNs / SECOND_NS) - first); at <= last; at++) {
-    const slot = slots[at]
+    const bucket = buckets[at]
     const beginNs = (first + at) * SECOND_NS
-    const sharedMs = (Math.min(atNs, beginNs + SECOND_NS) - Math.max(fromNs, beginNs)) / 1e6
-    if (slot === undefined || sharedMs <= 0) continue
-    slot.ms += sharedMs
-    slot.ok += (ok * sharedMs) / ms
-    slot.failed += ((fail + info) * sharedMs) / ms
-    slot.p50 = worse(slot.p50, p50Ms)
-    slot.p99 = worse(slot.p99, p99Ms)
+    const overlapMs = (Math.min(atNs, beginNs + SECOND_NS) - Math.max(fromNs, beginNs)) / 1e6
+    if (bucket === undefined || overlapMs <= 0) continue
+    bucket.ms += overlapMs
+    bucket.ok += (ok * overlapMs) / ms
+    bucket.failed += ((fail + info) * overlapMs) / ms
+    bucket.p50 = maxOrNull(bucket.p50, p50Ms)
+    bucket.p99 = maxOrNull(bucket.p99, p99Ms)
   }
 }
 
-function worse(known: number | null, value: number | null): number | null {
-  if (known === null || value === null) return known ?? value
-  return Math.max(known, value)
+function maxOrNull(current: number | null, value: number | null): number | null {
+  if (current === null || value === null) return current ?? value
+  return Math.max(current, value)
 }
 
-/** The top of a scale that does not change with every value, and whose quarters are round: 2, 4 or 8 times a power of ten. */
-export function niceTop(most: number): number {
-  if (!(most > 0)) return 1
-  const power = 10 ** Math.floor(Math.log10(most))
-  return power * ([2, 4, 8].find((factor) => factor * power >= most) ?? 20)
+/** Rounds an axis maximum up to 2, 4 or 8 times a power of ten, so that the scale is stable and its quarters are round. */
+export function roundAxisMax(max: number): number {
+  if (!(max > 0)) return 1
+  const power = 10 ** Math.floor(Math.log10(max))
+  return power * ([2, 4, 8].find((factor) => factor * power >= max) ?? 20)
 }
 
-export function peakOf(...series: readonly Series[]): number {
-  return series.flat().reduce<number>((most, value) => Math.max(most, value ?? 0), 0)
+export function seriesMax(...series: readonly TimeSeries[]): number {
+  return series.flat().reduce<number>((max, value) => Math.max(max, value ?? 0), 0)
 }

@@ -1,8 +1,8 @@
-/** A history that cannot be read: one line of text that names the file and the line. */
+/** Thrown for a malformed or unreadable history. The message names the file and line. */
 export class BadHistory extends Error {
   static override readonly name = 'BadHistory'
   readonly code = 'bad-history'
-  /** From 1: of the file, or of the list of events where there is none. 0 for the file as a whole. */
+  /** The 1-based line in the file, or position in the event list. 0 refers to the whole file. */
   readonly line: number
   readonly why: string
   readonly file: string
@@ -15,7 +15,7 @@ export class BadHistory extends Error {
   }
 }
 
-export function unreadable(path: string, cause: unknown): BadHistory {
+export function unreadableHistoryError(path: string, cause: unknown): BadHistory {
   const { code, message } = cause as NodeJS.ErrnoException
   return new BadHistory(0, `cannot be read (${code ?? message})`, path)
 }

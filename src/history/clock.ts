@@ -1,6 +1,6 @@
-/** One monotonic clock for a whole run: every thread of the process reads the same counter, so their times compare. */
+/** The monotonic clock of a run. All threads read the same counter, so their timestamps are comparable. */
 export class RunClock {
-  /** What `process.hrtime.bigint()` said when the run began; hand it to worker threads, so that they share this clock. */
+  /** The value of `process.hrtime.bigint()` at the start of the run. Pass it to worker threads to share the clock. */
   readonly startNs: bigint
   readonly #read: () => bigint
 
@@ -9,7 +9,7 @@ export class RunClock {
     this.startNs = startNs ?? read()
   }
 
-  /** Nanoseconds since the run began. Exact as a number for 104 days. */
+  /** Returns nanoseconds since the run began, which a number holds exactly for 104 days. */
   nowNs(): number {
     return Number(this.#read() - this.startNs)
   }

@@ -1,31 +1,33 @@
-/** What the lab itself asks before a check judges: each key, each queue and whatever else a mode keeps, once more. These reads stand in the history, and are nobody's. */
-import { ownStores } from '../modes/own-stores.ts'
+/**
+ * Identifies final reads: the reads of every key and queue that the lab performs before a check. They are in the history, under reserved
+ * client ids.
+ */
+import { modeStores } from '../modes/own-stores.ts'
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './types.ts'
 
 const FIRST_READER = 90
 const READERS = 8
 
-/** What they ask: a key, how many jobs a queue has, or what a store that only one mode has shows of itself. */
-const ASKED: readonly string[] = ['get', 'queue', ...ownStores.map(({ look }) => look)]
+/** The operations that read a key, a queue's length, or an object in a mode-specific store. */
+const FINAL_READ_OPERATIONS: readonly string[] = ['get', 'queue', ...modeStores.map(({ readAllOperation: look }) => look)]
 
-/** The clients that ask. */
-export const closingReaders: readonly string[] = Array.from({ length: READERS }, (_, index) => `c${FIRST_READER + index}`)
+export const finalReadClients: readonly string[] = Array.from({ length: READERS }, (_, index) => `c${FIRST_READER + index}`)
 
-export function isClosingRead({ client, f }: { readonly client?: string | undefined; readonly f: string }): boolean {
-  return ASKED.includes(f) && client !== undefined && closingReaders.includes(client)
+export function isFinalRead({ client, f }: { readonly client?: string | undefined; readonly f: string }): boolean {
+  return FINAL_READ_OPERATIONS.includes(f) && client !== undefined && finalReadClients.includes(client)
 }
 
-/** The same of an event that need not be made for it. */
-export function isClosingReadAt(history: EventColumns, at: number): boolean {
-  return isClosingRead({ client: history.clientAt(at), f: history.fAt(at) })
+/** Like `isFinalRead`, without materializing the event. */
+export function isFinalReadAt(history: EventColumns, at: number): boolean {
+  return isFinalRead({ client: history.clientAt(at), f: history.fAt(at) })
 }
 
-/** Of one kind, or of all. */
-export function countClosingReads(history: EventColumns, type: HistoryEvent['type'], f?: string): number {
+/** Counts the final-read events of one type, optionally only those of operation `f`. */
+export function countFinalReads(history: EventColumns, type: HistoryEvent['type'], f?: string): number {
   let reads = 0
   for (let at = 0; at < history.length; at++) {
-    if (history.typeAt(at) === type && isClosingReadAt(history, at) && (f === undefined || history.fAt(at) === f)) reads += 1
+    if (history.typeAt(at) === type && isFinalReadAt(history, at) && (f === undefined || history.fAt(at) === f)) reads += 1
   }
   return reads
 }

@@ -1,39 +1,39 @@
 /**
- * A cluster that goes on from an earlier run holds values that nobody wrote in this one. They stand at the beginning of its history as writes of one
- * client that is nobody's: so that every check knows them, and none counts them as asked.
+ * A resumed cluster holds values from an earlier run. Its history starts with writes of those values by a reserved client, so that checkers
+ * know them but do not count them as client requests.
  */
-import { isClosingReadAt } from './closing-reads.ts'
+import { isFinalReadAt } from './closing-reads.ts'
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './types.ts'
 
-export const EARLIER_RUN = 'earlier-run'
+export const EARLIER_RUN_CLIENT = 'earlier-run'
 
-/** A write that the history begins with. `answer` undefined: its outcome is unknown, it may have happened or may still. */
+/** A write that seeds the history. If `answer` is undefined, the write is indeterminate. */
 export interface EarlierWrite extends Pick<HistoryEvent, 'f' | 'key' | 'value' | 'lineage'> {
   readonly answer?: unknown
 }
 
 export function isEarlierWrite({ client }: Pick<HistoryEvent, 'client'>): boolean {
-  return client === EARLIER_RUN
+  return client === EARLIER_RUN_CLIENT
 }
 
-/** Nobody asked for it: neither a person nor a load. */
-export function isNobodysAt(history: EventColumns, at: number): boolean {
-  return history.clientAt(at) === EARLIER_RUN || isClosingReadAt(history, at)
+/** Whether the lab generated the event itself: a write from an earlier run, or a final read. */
+export function isSyntheticAt(history: EventColumns, at: number): boolean {
+  return history.clientAt(at) === EARLIER_RUN_CLIENT || isFinalReadAt(history, at)
 }
 
-/** `isMeant`: which operations count. */
-export function countEarlierWrites(history: EventColumns, isMeant: (f: string) => boolean): number {
+/** Counts the writes from an earlier run whose operation name satisfies `matches`. */
+export function countEarlierWrites(history: EventColumns, matches: (f: string) => boolean): number {
   let count = 0
   for (let at = 0; at < history.length; at++) {
-    const isOne = history.typeAt(at) === 'invoke' && history.clientAt(at) === EARLIER_RUN
-    if (isOne && isMeant(history.fAt(at))) count += 1
+    const isEarlierInvoke = history.typeAt(at) === 'invoke' && history.clientAt(at) === EARLIER_RUN_CLIENT
+    if (isEarlierInvoke && matches(history.fAt(at))) count += 1
   }
   return count
 }
 
-export function countNobodys(history: EventColumns, type: HistoryEvent['type']): number {
+export function countSyntheticEvents(history: EventColumns, type: HistoryEvent['type']): number {
   let count = 0
-  for (let at = 0; at < history.length; at++) if (history.typeAt(at) === type && isNobodysAt(history, at)) count += 1
+  for (let at = 0; at < history.length; at++) if (history.typeAt(at) === type && isSyntheticAt(history, at)) count += 1
   return count
 }

@@ -1,17 +1,18 @@
+/** Builds the history events for a client's request and its result. */
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import type { HistoryEvent, Request } from './types.ts'
+import type { HistoryEvent, OperationRequest } from './types.ts'
 
-/** The first line of an operation. `process` 0 stands in until the recorder gives the real number. */
-export function invokeEvent(client: EndpointId, request: Request, startNs: number): HistoryEvent {
+/** Builds an invocation event. `process` is 0 until the recorder assigns the real number. */
+export function invokeEvent(client: EndpointId, request: OperationRequest, startNs: number): HistoryEvent {
   const { f, key, value } = request
   return { process: 0, type: 'invoke', f, key, value, time: startNs, client, ...aboutOf(request) }
 }
 
 /**
- * The line that ends it; siblings are a list. An ok `put`, `del` or `cas` repeats what was asked; the others carry the answer. A cas refused on
- * its value is `fail` with `error: "differs"` and `was`: of all fails, only it says something about the store.
+ * Builds a completion event. A successful `put`, `del` or `cas` repeats its argument; other operations carry their result, with siblings as
+ * a list. A cas mismatch is `fail` with `error: "differs"` and the value found in `was`.
  */
-export function completionEvent(client: EndpointId, request: Request, result: OperationResult, endNs: number): HistoryEvent {
+export function completionEvent(client: EndpointId, request: OperationRequest, result: OperationResult, endNs: number): HistoryEvent {
   const base = {
     process: 0,
     f: request.f,
@@ -36,6 +37,6 @@ export function completionEvent(client: EndpointId, request: Request, result: Op
   }
 }
 
-function aboutOf({ about }: Request): Pick<HistoryEvent, 'about'> {
+function aboutOf({ about }: OperationRequest): Pick<HistoryEvent, 'about'> {
   return about === undefined ? {} : { about }
 }

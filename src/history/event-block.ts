@@ -1,11 +1,11 @@
 import { assert } from '../machine/assert.ts'
 
-const FIRST_BYTES = 16_384
-/** An offset into a block's text is a Uint32. */
-const MOST_BYTES = 2 ** 32 - 1
+const INITIAL_TEXT_BYTES = 16_384
+/** Offsets into a block's text are stored as Uint32. */
+const MAX_TEXT_BYTES = 2 ** 32 - 1
 
-/** One event but for its text; words are numbers of a `Words`. */
-export interface Row {
+/** The fixed-size columns of one event. Strings are ids from a `StringInterner`. */
+export interface EventRow {
   readonly time: number
   readonly process: number
   readonly kind: number
@@ -16,7 +16,7 @@ export interface Row {
   readonly error: number
 }
 
-/** Some thousand events as columns: 37 bytes each, and their text, one after the other as UTF-8. */
+/** A block of a few thousand events in columnar form: 37 bytes per event, plus its JSON text in a shared UTF-8 buffer. */
 export class EventBlock {
   readonly times: Float64Array
   readonly processes: Uint32Array
@@ -26,10 +26,10 @@ export class EventBlock {
   readonly clients: Uint32Array
   readonly nodes: Uint32Array
   readonly errors: Uint32Array
-  /** Where each text ends. */
+  /** The end offset of each event's text. */
   readonly #ends: Uint32Array
   readonly #capacity: number
-  #text = Buffer.allocUnsafeSlow(FIRST_BYTES)
+  #text = Buffer.allocUnsafeSlow(INITIAL_TEXT_BYTES)
   #bytes = 0
   #length = 0
 
@@ -50,7 +50,7 @@ export class EventBlock {
     return this.#length === this.#capacity
   }
 
-  push(row: Row, text: string): void {
+  push(row: EventRow, text: string): void {
     assert(!this.full, 'a block of events takes no more than it has rows')
     const at = this.#length++
     this.times[at] = row.time
@@ -72,7 +72,7 @@ export class EventBlock {
 
   #append(text: string): void {
     const needed = this.#bytes + Buffer.byteLength(text)
-    assert(needed <= MOST_BYTES, 'the text of a block of events has 32-bit offsets')
+    assert(needed <= MAX_TEXT_BYTES, 'the text of a block of events has 32-bit offsets')
     if (needed > this.#text.length) this.#resize(Math.max(needed, 2 * this.#text.length))
     this.#bytes += this.#text.write(text, this.#bytes)
   }

@@ -1,8 +1,8 @@
 import { assert } from '../machine/assert.ts'
-import type { Facts, Lineage } from '../machine/contract.ts'
+import type { ResultFacts, VersionLineage } from '../machine/contract.ts'
 import { EventBlock } from './event-block.ts'
 import type { HistoryEvent } from './types.ts'
-import { Words } from './words.ts'
+import { StringInterner } from './words.ts'
 
 type EventType = HistoryEvent['type']
 
@@ -15,15 +15,15 @@ const ABOUT_CLUSTER = 32
 const BLOCK_BITS = 12
 const BLOCK_ROWS = 1 << BLOCK_BITS
 const ROW_BITS = BLOCK_ROWS - 1
-const MOST_PROCESSES = 2 ** 32
+const MAX_PROCESSES = 2 ** 32
 
 /**
- * A history in little memory: what is looked at often stands in columns, the rest of each event as one JSON text. An event is made when somebody
- * asks for it, and equals the one that was pushed, as far as JSON can say it; whoever counts reads the columns and makes none. Positions are from 0.
+ * A compact in-memory history. Frequently read fields are stored in typed arrays, and the rest of each event as JSON. Events are
+ * materialized on demand; the `…At` accessors read one field without doing so. Positions start at 0.
  */
 export class EventColumns implements Iterable<HistoryEvent> {
   readonly #blocks: EventBlock[] = []
-  readonly #words = new Words()
+  readonly #strings = new StringInterner()
   readonly #counts: Record<EventType, number> = { invoke: 0, ok: 0, fail: 0, info: 0 }
   #length = 0
 
@@ -31,15 +31,14 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return this.#length
   }
 
-  /** How many there are of one type. */
   count(type: EventType): number {
     return this.#counts[type]
   }
 
   push(event: HistoryEvent): void {
     const { type, process, time, about, was, lineage, facts } = event
-    assert(Number.isInteger(process) && process >= 0 && process < MOST_PROCESSES, 'a process has a number of 32 bits')
-    const words = this.#words
+    assert(Number.isInteger(process) && process >= 0 && process < MAX_PROCESSES, 'a process has a number of 32 bits')
+    const strings = this.#strings
     const row = {
       time,
       process,
@@ -49,13 +48,13 @@ export class EventColumns implements Iterable<HistoryEvent> {
         (lineage === undefined ? 0 : HAS_LINEAGE) |
         (facts === undefined ? 0 : HAS_FACTS) |
         (about === undefined ? 0 : ABOUT_CLUSTER),
-      f: words.number(event.f),
-      key: words.number(event.key),
-      client: words.number(event.client),
-      node: words.number(event.node),
-      error: words.number(event.error),
+      f: strings.intern(event.f),
+      key: strings.intern(event.key),
+      client: strings.intern(event.client),
+      node: strings.intern(event.node),
+      error: strings.intern(event.error),
     }
-    this.#open().push(row, textOf(event))
+    this.#writableBlock().push(row, encodePayload(event))
     this.#counts[type] += 1
     this.#length += 1
   }
@@ -73,28 +72,28 @@ export class EventColumns implements Iterable<HistoryEvent> {
   }
 
   fAt(at: number): string {
-    return this.#words.word(cell(this.#block(at).fs, at)) ?? ''
+    return this.#strings.lookup(cell(this.#block(at).fs, at)) ?? ''
   }
 
   keyAt(at: number): string | null {
-    return this.#words.word(cell(this.#block(at).keys, at)) ?? null
+    return this.#strings.lookup(cell(this.#block(at).keys, at)) ?? null
   }
 
-  /** The key it asks for; null where it names none, and where the name is that of a node. */
+  /** Returns the event's key, or null if it has none or is a cluster administration event. */
   dataKeyAt(at: number): string | null {
     return this.#isAboutCluster(at) ? null : this.keyAt(at)
   }
 
   clientAt(at: number): string | undefined {
-    return this.#words.word(cell(this.#block(at).clients, at))
+    return this.#strings.lookup(cell(this.#block(at).clients, at))
   }
 
   eventAt(at: number): HistoryEvent {
     const block = this.#block(at)
     const kind = cell(block.kinds, at)
     const client = this.clientAt(at)
-    const node = this.#words.word(cell(block.nodes, at))
-    const error = this.#words.word(cell(block.errors, at))
+    const node = this.#strings.lookup(cell(block.nodes, at))
+    const error = this.#strings.lookup(cell(block.errors, at))
     return {
       process: this.processAt(at),
       type: typeOf(kind),
@@ -105,7 +104,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       ...(node === undefined ? {} : { node }),
       ...(error === undefined ? {} : { error }),
       ...(this.#isAboutCluster(at) ? { about: 'cluster' } : {}),
-      ...restOf(block.text(at & ROW_BITS), kind),
+      ...decodePayload(block.text(at & ROW_BITS), kind),
     }
   }
 
@@ -117,7 +116,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return (cell(this.#block(at).kinds, at) & ABOUT_CLUSTER) !== 0
   }
 
-  #open(): EventBlock {
+  #writableBlock(): EventBlock {
     const last = this.#blocks.at(-1)
     if (last !== undefined && !last.full) return last
     const fresh = new EventBlock(BLOCK_ROWS)
@@ -132,7 +131,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
   }
 }
 
-/** `at` is a position in the history; its block's row is in the low bits, so the column has it. */
+/** Reads a column at history position `at`, whose low bits are the row within the block. */
 function cell(column: Float64Array | Uint32Array | Uint8Array, at: number): number {
   return column[at & ROW_BITS] ?? 0
 }
@@ -143,22 +142,22 @@ function typeOf(kind: number): EventType {
   return type
 }
 
-/** Empty for the value none, which is the most common one, unless more is to be said. */
-function textOf({ value, was, lineage, facts }: HistoryEvent): string {
-  const more = [was, lineage, facts].filter((one) => one !== undefined)
-  if (more.length === 0) return value === null ? '' : (JSON.stringify(value) ?? '')
-  return JSON.stringify([value, ...more])
+/** Encodes the non-columnar fields. The most common case, a null value alone, is the empty string. */
+function encodePayload({ value, was, lineage, facts }: HistoryEvent): string {
+  const extras = [was, lineage, facts].filter((field) => field !== undefined)
+  if (extras.length === 0) return value === null ? '' : (JSON.stringify(value) ?? '')
+  return JSON.stringify([value, ...extras])
 }
 
-function restOf(text: string, kind: number): Pick<HistoryEvent, 'value' | 'was' | 'lineage' | 'facts'> {
+function decodePayload(text: string, kind: number): Pick<HistoryEvent, 'value' | 'was' | 'lineage' | 'facts'> {
   if (text === '') return { value: null }
-  const told: unknown = JSON.parse(text)
-  if ((kind & (HAS_WAS | HAS_LINEAGE | HAS_FACTS)) === 0) return { value: told }
-  const [value, ...more] = told as unknown[]
+  const parsed: unknown = JSON.parse(text)
+  if ((kind & (HAS_WAS | HAS_LINEAGE | HAS_FACTS)) === 0) return { value: parsed }
+  const [value, ...extras] = parsed as unknown[]
   return {
     value,
-    ...((kind & HAS_WAS) === 0 ? {} : { was: more.shift() as string | null }),
-    ...((kind & HAS_LINEAGE) === 0 ? {} : { lineage: more.shift() as Lineage }),
-    ...((kind & HAS_FACTS) === 0 ? {} : { facts: more.shift() as Facts }),
+    ...((kind & HAS_WAS) === 0 ? {} : { was: extras.shift() as string | null }),
+    ...((kind & HAS_LINEAGE) === 0 ? {} : { lineage: extras.shift() as VersionLineage }),
+    ...((kind & HAS_FACTS) === 0 ? {} : { facts: extras.shift() as ResultFacts }),
   }
 }

@@ -1,23 +1,23 @@
 import { BadHistory } from './bad-history.ts'
 import type { HistoryEvent } from './types.ts'
 
-/** An invoke and its end. Line order is the clock: positions, not times, decide what came before what. */
-export interface Operation {
+/** An invocation paired with its completion. Real-time order is given by positions in the history, not by timestamps. */
+export interface HistoryOperation {
   readonly f: string
   readonly key: string | null
   readonly outcome: 'ok' | 'fail' | 'info'
   readonly invoke: HistoryEvent
-  /** Null if the history ends, or says `info`, without an answer: it may have happened, or may still happen. */
+  /** The `ok`, `fail` or `info` event; null if the history ends while the operation is pending. */
   readonly completion: HistoryEvent | null
-  /** Position of the invoke in the history, from 0. */
+  /** The 0-based position of the invocation in the history. */
   readonly begin: number
-  /** Position of the answer; Infinity while the outcome is unknown. */
+  /** The position of the completion; Infinity if the outcome is indeterminate. */
   readonly end: number
 }
 
-/** Throws BadHistory where a line answers nothing, or a process does two things at once. */
-export function pairOperations(history: readonly HistoryEvent[]): Operation[] {
-  const operations: (Operation | null)[] = []
+/** Throws BadHistory if a completion has no matching invocation, or a process has two pending operations. */
+export function pairOperations(history: readonly HistoryEvent[]): HistoryOperation[] {
+  const operations: (HistoryOperation | null)[] = []
   const pending = new Map<number, { readonly slot: number; readonly invoke: HistoryEvent; readonly begin: number }>()
   let position = -1
   for (const event of history) {
@@ -36,19 +36,19 @@ export function pairOperations(history: readonly HistoryEvent[]): Operation[] {
       throw new BadHistory(position + 1, `process ${event.process} invoked ${started.invoke.f} but the answer says ${event.f}`)
     }
     if (event.key !== null && event.key !== started.invoke.key) {
-      const asked = started.invoke.key === null ? 'for no key' : `for the key ${started.invoke.key}`
+      const invokedKey = started.invoke.key === null ? 'for no key' : `for the key ${started.invoke.key}`
       const looksSame = started.invoke.key?.normalize() === event.key.normalize()
       const hint = looksSame ? '. They look the same, but their accents are stored in two ways: write the key anew in one of the lines' : ''
-      throw new BadHistory(position + 1, `process ${event.process} asked ${asked} but the answer says ${event.key}${hint}`)
+      throw new BadHistory(position + 1, `process ${event.process} asked ${invokedKey} but the answer says ${event.key}${hint}`)
     }
     pending.delete(event.process)
-    operations[started.slot] = finish(started.invoke, started.begin, event, position)
+    operations[started.slot] = buildOperation(started.invoke, started.begin, event, position)
   }
-  for (const { slot, invoke, begin } of pending.values()) operations[slot] = finish(invoke, begin, null, Number.POSITIVE_INFINITY)
+  for (const { slot, invoke, begin } of pending.values()) operations[slot] = buildOperation(invoke, begin, null, Number.POSITIVE_INFINITY)
   return operations.filter((operation) => operation !== null)
 }
 
-function finish(invoke: HistoryEvent, begin: number, completion: HistoryEvent | null, position: number): Operation {
+function buildOperation(invoke: HistoryEvent, begin: number, completion: HistoryEvent | null, position: number): HistoryOperation {
   const outcome = completion === null || completion.type === 'invoke' ? 'info' : completion.type
   const end = outcome === 'info' ? Number.POSITIVE_INFINITY : position
   return { f: invoke.f, key: invoke.key, outcome, invoke, completion, begin, end }

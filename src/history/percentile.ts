@@ -1,4 +1,4 @@
-/** By nearest rank: the least value that `share` of all do not exceed. `sorted` ascending; null of nothing. */
-export function percentile(sorted: readonly number[], share: number): number | null {
-  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? null
+/** Returns the nearest-rank percentile of an ascending array, with `fraction` from 0 to 1. Null for an empty array. */
+export function percentile(sorted: readonly number[], fraction: number): number | null {
+  return sorted[Math.max(0, Math.ceil(fraction * sorted.length) - 1)] ?? null
 }

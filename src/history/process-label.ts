@@ -1,4 +1,4 @@
-/** What stands for the name of a client where a history names only its process. */
+/** Returns a display name for a client that the history identifies only by its process. */
 export function processLabel(process: string | number): string {
   return `process ${process}`
 }

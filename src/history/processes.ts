@@ -1,18 +1,18 @@
 import type { HistoryEvent } from './types.ts'
 
-interface Current {
+interface ClientProcess {
   readonly process: number
   busy: boolean
   endedNs: number
 }
 
 /**
- * Process numbers. A client keeps its number until an operation ends `info`: that one may still take effect, so what the
- * client does next belongs to another process. An operation begun while another waits gets a number of its own, and so does
- * one begun in the very nanosecond in which the last ended, for at ties the history puts invokes first.
+ * Assigns Jepsen process numbers to clients. After an `info` completion the operation may still take effect, so the client continues as a
+ * new process. An operation also gets a new number if it overlaps the client's previous one or starts at the instant that it ended, since
+ * ties sort invocations first.
  */
-export class Processes {
-  readonly #current = new Map<string, Current>()
+export class ProcessNumbering {
+  readonly #current = new Map<string, ClientProcess>()
   #next = 0
 
   begin(client: string, timeNs: number): number {
@@ -34,8 +34,8 @@ export class Processes {
     if (type === 'info') this.#current.delete(client)
   }
 
-  /** For a client that does one thing at a time and tells it in order. */
-  of(client: string, type: HistoryEvent['type'], timeNs: number): number {
+  /** Returns the process number for the next event of a sequential client. */
+  numberEvent(client: string, type: HistoryEvent['type'], timeNs: number): number {
     if (type === 'invoke') return this.begin(client, timeNs)
     const current = this.#current.get(client)
     if (current?.busy !== true) throw new RangeError(`client ${client} has an answer (${type}) without an invoke`)

@@ -1,15 +1,14 @@
 import { createReadStream } from 'node:fs'
-import { BadHistory, unreadable } from './bad-history.ts'
-import { eventOf, faultOf } from './event-of.ts'
-import { Lines } from './file/lines.ts'
-import { textOf } from './file/text.ts'
+import { BadHistory, unreadableHistoryError } from './bad-history.ts'
+import { parseEventFields, parseFaultEvent } from './event-of.ts'
+import { HistoryLineSplitter } from './file/lines.ts'
+import { decodeHistoryText } from './file/text.ts'
 import type { FaultEvent, HistoryEvent } from './types.ts'
 
-/** A history as a file tells it. */
 export interface LoadedHistory {
   readonly events: readonly HistoryEvent[]
   readonly faults: readonly FaultEvent[]
-  /** The file's line of each event, from 1. */
+  /** The 1-based line number of each event. */
   readonly lines: readonly number[]
 }
 
@@ -17,15 +16,14 @@ const MAX_LINES = 20_000_000
 const NS_PER_MS = 1_000_000
 
 /**
- * Reads the history of a run, as the recorder writes it, as a stream. Lines of a process that is no number (a nemesis) are left out. A history without
- * times gets its line numbers as milliseconds. `bytes`: only so many, one at least, of a file that grows. Rejects with BadHistory, which names file and line.
- * Histories that others wrote: `file/any-history.ts`.
+ * Reads a history that the recorder wrote; `importHistory` reads those of other tools. Nemesis lines are skipped, and a missing time
+ * defaults to the line number in milliseconds. `bytes` (at least 1) limits how much of a growing file is read. Rejects with BadHistory.
  */
 export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY): Promise<LoadedHistory> {
   const events: HistoryEvent[] = []
   const faults: FaultEvent[] = []
   const lines: number[] = []
-  const split = new Lines(path, (text, line) => {
+  const splitter = new HistoryLineSplitter(path, (text, line) => {
     if (line > MAX_LINES) throw new BadHistory(line, `more than ${MAX_LINES} lines`, path)
     const entry = parseHistoryLine(text, line, path)
     if (entry === null) return
@@ -36,45 +34,45 @@ export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY
     events.push(entry)
     lines.push(line)
   })
-  for await (const piece of textOf(bytesOf(path, bytes), path)) split.push(piece)
-  split.end()
+  for await (const chunk of decodeHistoryText(readHistoryBytes(path, bytes), path)) splitter.push(chunk)
+  splitter.end()
   return { events, faults, lines }
 }
 
-/** The bytes of a file. Rejects with BadHistory where there is none. */
-export async function* bytesOf(path: string, bytes = Number.POSITIVE_INFINITY): AsyncGenerator<Buffer, void> {
+/** Streams a file's bytes. Rejects with BadHistory if it cannot be read. */
+export async function* readHistoryBytes(path: string, bytes = Number.POSITIVE_INFINITY): AsyncGenerator<Buffer, void> {
   try {
     yield* createReadStream(path, { end: bytes - 1 })
   } catch (cause) {
-    throw unreadable(path, cause)
+    throw unreadableHistoryError(path, cause)
   }
 }
 
-/** One line; null for an empty line or one that is no client's. Throws BadHistory. */
+/** Returns null for an empty line or a nemesis line. Throws BadHistory. */
 export function parseHistoryLine(text: string, line: number, file?: string): HistoryEvent | FaultEvent | null {
   if (text.trim() === '') return null
-  const bad = (why: string) => new BadHistory(line, why, file)
-  const fields = parseObject(text, bad)
-  const { process, type, time = timeOfLine(line) } = fields
-  if (typeof time !== 'number' || !Number.isFinite(time)) throw bad('time must be a number of nanoseconds')
-  if (type === 'fault') return faultOf(fields, time)
+  const makeError = (why: string) => new BadHistory(line, why, file)
+  const fields = parseObject(text, makeError)
+  const { process, type, time = defaultTimeOfLine(line) } = fields
+  if (typeof time !== 'number' || !Number.isFinite(time)) throw makeError('time must be a number of nanoseconds')
+  if (type === 'fault') return parseFaultEvent(fields, time)
   if (typeof process === 'string' || (typeof process === 'number' && process < 0)) return null
-  if (typeof process !== 'number' || !Number.isSafeInteger(process)) throw bad('process must be an integer')
-  return eventOf(fields, process, time, bad)
+  if (typeof process !== 'number' || !Number.isSafeInteger(process)) throw makeError('process must be an integer')
+  return parseEventFields(fields, process, time, makeError)
 }
 
-/** Nanoseconds: what stands in for the time of a line that has none. */
-export function timeOfLine(line: number): number {
+/** Returns the time in nanoseconds for a line that has no timestamp. */
+export function defaultTimeOfLine(line: number): number {
   return line * NS_PER_MS
 }
 
-function parseObject(text: string, bad: (why: string) => BadHistory): Record<string, unknown> {
+function parseObject(text: string, makeError: (why: string) => BadHistory): Record<string, unknown> {
   let parsed: unknown
   try {
     parsed = JSON.parse(text)
   } catch {
-    throw bad('not JSON')
+    throw makeError('not JSON')
   }
-  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) throw bad('not a JSON object')
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) throw makeError('not a JSON object')
   return parsed as Record<string, unknown>
 }

@@ -1,31 +1,33 @@
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import { EARLIER_RUN, type EarlierWrite } from './earlier-writes.ts'
+import { EARLIER_RUN_CLIENT, type EarlierWrite } from './earlier-writes.ts'
 import { completionEvent, invokeEvent } from './entries.ts'
 import { EventColumns } from './event-columns.ts'
-import { type Operation, pairOperations } from './operations.ts'
-import { Processes } from './processes.ts'
-import type { FaultEvent, HistoryEvent, Request } from './types.ts'
+import { type HistoryOperation, pairOperations } from './operations.ts'
+import { ProcessNumbering } from './processes.ts'
+import type { FaultEvent, HistoryEvent, OperationRequest } from './types.ts'
 
-/** Whoever keeps the lines: a file, or nothing. Lines come without their newline. */
+/** The destination of history lines, which are passed without a newline. */
 export interface HistorySink {
   write(line: string): void
 }
 
 export interface RecorderOptions {
-  /** Nanoseconds since the run began (RunClock). */
+  /** Returns nanoseconds since the run began. */
   readonly nowNs: () => number
   readonly sink?: HistorySink
-  /** A run's history is kept whole for the checks, up to this many events; 2 million unless told. */
+  /** Maximum number of events kept for the checkers. Defaults to 2 million. */
   readonly limit?: number | undefined
-  /** Called once when the limit is met. What came before stays a true history: later events are left out, all of them. */
+  /** Called once when the limit is reached. All later events are dropped, so the history remains a valid prefix. */
   readonly onFull?: (why: string) => void
 }
 
-/** A stream of events from another thread, which says up to when it is complete. */
+/** A stream of events from another thread, with a watermark up to which it is complete. */
 export interface RecorderSource {
-  /** Each client's events in its own order, none older than the last `upToNs`; then everything up to `upToNs` has been told. */
+  /**
+   * Adds events and advances the watermark to `upToNs`. Each client's events must be in order, and none older than the previous watermark.
+   */
   push(events: readonly HistoryEvent[], upToNs: number): void
-  /** Nothing more will come. */
+  /** Ends the stream, so that its watermark no longer holds back the history. */
   close(): void
 }
 
@@ -35,25 +37,25 @@ export interface StartedOperation {
 
 type Entry = HistoryEvent | FaultEvent
 
-/** Live completions are told some turns after they happened; hold lines back this long before they are written. */
+/** Completions are reported slightly after they happen, so events are buffered this long before they are written. */
 const GRACE_NS = 50_000_000
 const DEFAULT_LIMIT = 2_000_000
 
 /**
- * Merges what several threads asked and were answered into one history in time order, invokes first at ties. A line is final
- * once every source has said that nothing older will come; what is not final yet is held back.
+ * Merges the events of several threads into one history in time order, with invocations first at ties. An event is buffered until the
+ * watermarks of all sources have passed it.
  */
-export class Recorder {
+export class HistoryRecorder {
   readonly #options: RecorderOptions
   readonly #limit: number
   readonly #written = new EventColumns()
   readonly #faults: FaultEvent[] = []
   readonly #sources = new Set<{ upToNs: number }>()
-  readonly #processes = new Processes()
+  readonly #processes = new ProcessNumbering()
   readonly #listeners = new Set<(event: HistoryEvent) => void>()
-  #held: Entry[] = []
-  /** Everything up to here (run clock) has been told and written. */
-  #finalNs = 0
+  #buffered: Entry[] = []
+  /** All events before this time have been written. */
+  #watermarkNs = 0
   #full = false
 
   constructor(options: RecorderOptions) {
@@ -61,61 +63,67 @@ export class Recorder {
     this.#limit = options.limit ?? DEFAULT_LIMIT
   }
 
-  /** True once the limit was met: the history is a prefix of the run. */
+  /** Whether the limit was reached, so that the history is only a prefix of the run. */
   get full(): boolean {
     return this.#full
   }
 
-  /** A prompt client asks. Call it just before the request is sent, and `end` with what became of it. */
-  begin(client: EndpointId, request: Request): StartedOperation {
-    const begun = invokeEvent(client, request, this.#options.nowNs())
-    const process = this.#processes.begin(client, begun.time)
-    this.#hold({ ...begun, process })
+  /** Records an invocation on this thread. Call it just before sending the request, and call `end` with the result. */
+  begin(client: EndpointId, request: OperationRequest): StartedOperation {
+    const invocation = invokeEvent(client, request, this.#options.nowNs())
+    const process = this.#processes.begin(client, invocation.time)
+    this.#buffer({ ...invocation, process })
     return {
       end: (result, endNs) => {
-        const ended = this.#final({ ...completionEvent(client, request, result, endNs ?? this.#options.nowNs()), process })
-        this.#processes.end(client, process, ended.type, ended.time)
-        this.#hold(ended)
+        const completion = this.#clampToWatermark({ ...completionEvent(client, request, result, endNs ?? this.#options.nowNs()), process })
+        this.#processes.end(client, process, completion.type, completion.time)
+        this.#buffer(completion)
       },
     }
   }
 
-  /** What was there before anybody asked: all at one time, so that none of them comes before another. Listeners do not hear of it. */
-  beginWith(writes: readonly EarlierWrite[]): void {
-    const time = Math.max(this.#options.nowNs(), this.#finalNs)
-    for (const { answer, lineage, ...asked } of writes) {
-      const process = this.#processes.begin(EARLIER_RUN, time)
-      const base = { ...asked, process, time, client: EARLIER_RUN }
-      const named = lineage === undefined ? {} : { lineage }
-      const ended: HistoryEvent =
-        answer === undefined ? { ...base, ...named, type: 'info', error: 'earlier-run' } : { ...base, ...named, type: 'ok', value: answer }
-      this.#processes.end(EARLIER_RUN, process, ended.type, time)
-      this.#held.push({ ...base, type: 'invoke' }, ended)
+  /** Records the writes of an earlier run, all at one instant so that they are concurrent. Listeners are not notified. */
+  seedEarlierWrites(writes: readonly EarlierWrite[]): void {
+    const time = Math.max(this.#options.nowNs(), this.#watermarkNs)
+    for (const { answer, lineage, ...write } of writes) {
+      const process = this.#processes.begin(EARLIER_RUN_CLIENT, time)
+      const base = { ...write, process, time, client: EARLIER_RUN_CLIENT }
+      const withLineage = lineage === undefined ? {} : { lineage }
+      const completion: HistoryEvent =
+        answer === undefined
+          ? { ...base, ...withLineage, type: 'info', error: 'earlier-run' }
+          : { ...base, ...withLineage, type: 'ok', value: answer }
+      this.#processes.end(EARLIER_RUN_CLIENT, process, completion.type, time)
+      this.#buffered.push({ ...base, type: 'invoke' }, completion)
     }
   }
 
-  /** Another thread's events, numbered anew by their `client`, which does one thing at a time. */
+  /** Opens a stream for another thread's events. Process numbers are reassigned by `client`, which must be sequential. */
   source(name: string): RecorderSource {
-    const mark = { upToNs: this.#finalNs }
-    this.#sources.add(mark)
+    const watermark = { upToNs: this.#watermarkNs }
+    this.#sources.add(watermark)
     return {
       push: (events, upToNs) => {
-        for (const told of events) {
-          const event = this.#final(told)
-          this.#hold({ ...event, process: this.#processes.of(event.client ?? `${name}/${event.process}`, event.type, event.time) })
+        for (const reported of events) {
+          const event = this.#clampToWatermark(reported)
+          this.#buffer({
+            ...event,
+            process: this.#processes.numberEvent(event.client ?? `${name}/${event.process}`, event.type, event.time),
+          })
         }
-        mark.upToNs = Math.max(mark.upToNs, upToNs)
+        watermark.upToNs = Math.max(watermark.upToNs, upToNs)
         this.flush()
       },
       close: () => {
-        this.#sources.delete(mark)
+        this.#sources.delete(watermark)
         this.flush()
       },
     }
   }
 
   /**
-   * Each event as it is told, in the order of its own process and not of time; also those that a full history leaves out. Answers how to stop.
+   * Subscribes to all events, including those beyond the limit. They arrive ordered per process but not globally. Returns a function that
+   * unsubscribes.
    */
   listen(listener: (event: HistoryEvent) => void): () => void {
     this.#listeners.add(listener)
@@ -123,29 +131,29 @@ export class Recorder {
   }
 
   fault(text: string, timeNs = this.#options.nowNs()): void {
-    const fault: FaultEvent = { type: 'fault', time: Math.max(timeNs, this.#finalNs), text }
+    const fault: FaultEvent = { type: 'fault', time: Math.max(timeNs, this.#watermarkNs), text }
     this.#faults.push(fault)
-    this.#hold(fault)
+    this.#buffer(fault)
   }
 
-  /** Writes what is final by now. Call it a few times a second. */
+  /** Writes the events that are final. Call it a few times per second. */
   flush(): void {
     this.#writeUpTo(this.#options.nowNs() - GRACE_NS)
   }
 
-  /** Writes everything held, whatever the sources said: for the end of a run. */
+  /** Writes all buffered events, regardless of watermarks, at the end of a run. */
   close(): void {
     this.#sources.clear()
     this.#writeUpTo(Number.POSITIVE_INFINITY)
   }
 
-  /** The history so far, in order: a true prefix of the run, cut where the slowest source stands. */
+  /** Flushes and returns the history, which is complete up to the watermark of the slowest source. */
   events(): EventColumns {
     this.#writeUpTo(this.#options.nowNs())
     return this.#written
   }
 
-  /** What is written by now, without making more of it final: the list itself, which grows. */
+  /** Returns the live, growing list of written events, without flushing. */
   written(): EventColumns {
     return this.#written
   }
@@ -154,33 +162,33 @@ export class Recorder {
     return this.#faults
   }
 
-  /** Operations so far, in order of their invokes. */
-  operations(): Operation[] {
+  /** Returns the operations so far, in invocation order. */
+  operations(): HistoryOperation[] {
     return pairOperations([...this.events()])
   }
 
   /**
-   * An answer told too late is moved to where lines are still open: that widens its interval and never narrows it. A late invoke
-   * cannot be helped: its source lied.
+   * Moves a late completion up to the watermark, which is safe because it only widens the operation's interval. A late invocation is a bug
+   * in its source, and throws.
    */
-  #final(event: HistoryEvent): HistoryEvent {
-    if (event.time >= this.#finalNs) return event
-    if (event.type === 'invoke') throw new RangeError(`an invoke of ${event.time} ns came after ${this.#finalNs} ns was final`)
-    return { ...event, time: this.#finalNs }
+  #clampToWatermark(event: HistoryEvent): HistoryEvent {
+    if (event.time >= this.#watermarkNs) return event
+    if (event.type === 'invoke') throw new RangeError(`an invoke of ${event.time} ns came after ${this.#watermarkNs} ns was final`)
+    return { ...event, time: this.#watermarkNs }
   }
 
-  #hold(entry: Entry): void {
+  #buffer(entry: Entry): void {
     if (entry.type !== 'fault') for (const listener of this.#listeners) listener(entry)
-    if (!this.#full) this.#held.push(entry)
+    if (!this.#full) this.#buffered.push(entry)
   }
 
   #writeUpTo(wantedNs: number): void {
     let upToNs = wantedNs
-    for (const { upToNs: told } of this.#sources) upToNs = Math.min(upToNs, told)
-    if (upToNs <= this.#finalNs) return
-    const ready = this.#held.filter((entry) => entry.time < upToNs).sort(inTimeOrder)
-    this.#held = this.#held.filter((entry) => entry.time >= upToNs)
-    this.#finalNs = upToNs
+    for (const { upToNs: reported } of this.#sources) upToNs = Math.min(upToNs, reported)
+    if (upToNs <= this.#watermarkNs) return
+    const ready = this.#buffered.filter((entry) => entry.time < upToNs).sort(inTimeOrder)
+    this.#buffered = this.#buffered.filter((entry) => entry.time >= upToNs)
+    this.#watermarkNs = upToNs
     for (const entry of ready) this.#write(entry)
   }
 
@@ -189,7 +197,7 @@ export class Recorder {
     if (entry.type !== 'fault') {
       if (this.#written.length >= this.#limit) {
         this.#full = true
-        this.#held = []
+        this.#buffered = []
         this.#options.onFull?.(`the history is full at ${this.#limit} events: what follows is neither kept nor checked`)
         return
       }
@@ -199,7 +207,7 @@ export class Recorder {
   }
 }
 
-/** Time order; at a tie invokes come first, so that operations which touch count as concurrent. Sort is stable. */
+/** Orders by time. At a tie invocations come first, so that touching operations count as concurrent. */
 function inTimeOrder(a: Entry, b: Entry): number {
   return a.time - b.time || rank(a) - rank(b)
 }

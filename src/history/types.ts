@@ -1,56 +1,57 @@
-import type { EndpointId, Facts, Lineage } from '../machine/contract.ts'
+/** The record types of history.jsonl and events.jsonl. Histories follow Jepsen's format. */
+import type { EndpointId, ResultFacts, VersionLineage } from '../machine/contract.ts'
 
-/** What a client is asked to do. */
-export interface Request {
+/** An operation for a client to perform. */
+export interface OperationRequest {
   readonly f: string
   readonly key: string
   readonly value: string | readonly [string | null, string | null] | null
   readonly timeoutMs: number
   readonly via?: EndpointId
-  /** The mode's own options, as typed: `r w quorum blind context`. */
+  /** Mode-specific options as the user typed them: `r w quorum blind context`. */
   readonly options?: Readonly<Record<string, string>>
-  /** It is about the cluster and not the clients' data: `key` is a node, a part, or a key that the mode itself writes. */
+  /** Marks a cluster administration request. `key` is then a node, a shard, or a key internal to the mode. */
   readonly about?: 'cluster'
 }
 
-/** One line of history.jsonl. Line order is the order of `time`; at a tie invokes come first. */
+/** One line of history.jsonl. Lines are ordered by `time`, with invocations first at a tie. */
 export interface HistoryEvent {
-  /** A logical process: a client between two unknown outcomes. After `info` the client goes on under a new number. */
+  /** Jepsen's logical process. After an `info` completion, the client continues under a new number. */
   readonly process: number
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
-  /** `get put del cas add mul append`; corpora also use read, write and others. */
+  /** The operation's name: `get put del cas add mul append`. Other tools also use `read`, `write` and more. */
   readonly f: string
   readonly key: string | null
-  /** Invoke: what was asked (get: null). ok: what was answered; siblings are an array of two or more texts, sorted. */
+  /** The argument of an invocation (null for a get), or the result of an `ok`. Siblings are a sorted array of two or more strings. */
   readonly value: unknown
-  /** Nanoseconds since the run began, one monotonic clock. */
+  /** Nanoseconds since the run began, on a monotonic clock. */
   readonly time: number
   readonly client?: string
   readonly node?: string
   readonly error?: string
-  /** `promote n2`: it changed the cluster and no data, so no check of data judges it. */
+  /** Marks a cluster administration event such as `promote n2`, which data checkers ignore. */
   readonly about?: 'cluster'
-  /** The value a failed cas met. */
+  /** The value that a failed cas found. */
   readonly was?: string | null
-  /** Completions in a mode that keeps versions. */
-  readonly lineage?: Lineage
-  /** Completions of operations that only one mode has: their answer as data. */
-  readonly facts?: Facts
+  /** The versions read or written, on completions in modes that keep versions. */
+  readonly lineage?: VersionLineage
+  /** The structured result of a mode-specific operation. */
+  readonly facts?: ResultFacts
 }
 
-/** A fault or a note on the same clock, for explanations and reports. */
+/** A fault or note on the history's clock, for explanations and reports. */
 export interface FaultEvent {
   readonly type: 'fault'
   readonly time: number
   readonly text: string
 }
 
-/** A line of events.jsonl. `time`: nanoseconds since the run began. */
+/** One line of events.jsonl. `time` is in nanoseconds since the run began. */
 export interface LabEvent {
   readonly time: number
-  /** `command answer fault node health finding stall note check`, and what comes later. */
+  /** The event type, such as `command answer fault node health finding stall note check`. The set is open. */
   readonly type: string
-  /** One line for people; absent for events only programs read. */
+  /** A line of text for display; absent if the event is only for programs. */
   readonly text?: string
   readonly [field: string]: unknown
 }

@@ -1,20 +1,19 @@
-/** Words that come again and again: each is kept once, under a number from 1. 0 stands for none. */
-export class Words {
-  readonly #numbers = new Map<string, number>()
-  readonly #words: (string | undefined)[] = [undefined]
+/** Maps each distinct string to an id from 1. Id 0 stands for null or undefined. */
+export class StringInterner {
+  readonly #ids = new Map<string, number>()
+  readonly #strings: (string | undefined)[] = [undefined]
 
-  number(word: string | null | undefined): number {
-    if (word === null || word === undefined) return 0
-    const known = this.#numbers.get(word)
-    if (known !== undefined) return known
-    const number = this.#words.length
-    this.#words.push(word)
-    this.#numbers.set(word, number)
-    return number
+  intern(text: string | null | undefined): number {
+    if (text === null || text === undefined) return 0
+    const existing = this.#ids.get(text)
+    if (existing !== undefined) return existing
+    const id = this.#strings.length
+    this.#strings.push(text)
+    this.#ids.set(text, id)
+    return id
   }
 
-  /** Undefined for 0. */
-  word(number: number): string | undefined {
-    return this.#words[number]
+  lookup(id: number): string | undefined {
+    return this.#strings[id]
   }
 }

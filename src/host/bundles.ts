@@ -1,8 +1,9 @@
+/** Locates the bundled programs of processes and worker threads. */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { packagePath } from '../package.ts'
 
-export type Bundle =
+export type BundleName =
   | 'top/top.cjs'
   | `node-${string}.cjs`
   | 'shim.cjs'
@@ -21,10 +22,10 @@ export type Bundle =
   | 'etcd.js'
 
 /**
- * Where a bundled program stands: beside this file, so that all programs of a lab are of one build. When the sources run under the test
- * runner, they use the newest build, which the tests make first.
+ * Returns the path of a bundle. Prefers the one next to this file, so that all programs of a lab come from one build. Under the test
+ * runner, falls back to `dist/`, which the tests build first.
  */
-export function bundlePath(name: Bundle): string {
-  const beside = fileURLToPath(new URL(name, import.meta.url))
-  return existsSync(beside) ? beside : packagePath(`dist/${name}`)
+export function bundlePath(name: BundleName): string {
+  const sibling = fileURLToPath(new URL(name, import.meta.url))
+  return existsSync(sibling) ? sibling : packagePath(`dist/${name}`)
 }

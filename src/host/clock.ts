@@ -1,12 +1,11 @@
-/** A node's two clocks, as the lab bends them: monotonic time that drifts but never goes back, wall time that jumps. */
-import { type ClockFault, STEADY_CLOCK } from './ipc.ts'
+/** A node's clocks with injected faults: monotonic time can drift but never goes back, and wall time can jump. */
+import { type ClockFault, NO_CLOCK_FAULT } from './ipc.ts'
 
-/** What an endpoint needs to know of time. */
-export interface Clock {
+export interface HostClock {
   /** Monotonic integer microseconds. */
   nowUs(): number
   wallMs(): number
-  /** Real milliseconds until `nowUs` reads this; negative when it has passed. */
+  /** Real milliseconds until `nowUs` reaches this value; negative if it has passed. */
   realMsUntil(us: number): number
 }
 
@@ -17,10 +16,10 @@ export interface TimeSource {
 }
 
 const SYSTEM: TimeSource = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
-/** A clock that stood still could not be told from a dead node; it always runs a little. */
-const SLOWEST = 0.01
+/** Lower bound on the clock rate: a node with a stopped clock could not be told from a dead one. */
+const MIN_RATE = 0.01
 
-export class BentClock implements Clock {
+export class SkewedClock implements HostClock {
   readonly #source: TimeSource
   #anchorMs: number
   #anchorUs = 0
@@ -28,23 +27,23 @@ export class BentClock implements Clock {
   #skewMs = 0
   #lastUs = 0
 
-  constructor(fault: ClockFault = STEADY_CLOCK, source: TimeSource = SYSTEM) {
+  constructor(fault: ClockFault = NO_CLOCK_FAULT, source: TimeSource = SYSTEM) {
     this.#source = source
     this.#anchorMs = source.monotonicMs()
-    this.bend(fault)
+    this.setFault(fault)
   }
 
-  /** From now on, time runs so. What it already read stays behind it. */
-  bend(fault: ClockFault): void {
+  /** Applies a new drift and skew from now on. Monotonic time stays continuous. */
+  setFault(fault: ClockFault): void {
     const realMs = this.#source.monotonicMs()
-    this.#anchorUs = this.#bent(realMs)
+    this.#anchorUs = this.#skewedUs(realMs)
     this.#anchorMs = realMs
-    this.#rate = Math.max(SLOWEST, 1 + fault.drift)
+    this.#rate = Math.max(MIN_RATE, 1 + fault.drift)
     this.#skewMs = fault.skewMs
   }
 
   nowUs(): number {
-    this.#lastUs = Math.max(this.#lastUs, Math.floor(this.#bent(this.#source.monotonicMs())))
+    this.#lastUs = Math.max(this.#lastUs, Math.floor(this.#skewedUs(this.#source.monotonicMs())))
     return this.#lastUs
   }
 
@@ -53,10 +52,10 @@ export class BentClock implements Clock {
   }
 
   realMsUntil(us: number): number {
-    return (us - this.#bent(this.#source.monotonicMs())) / (1000 * this.#rate)
+    return (us - this.#skewedUs(this.#source.monotonicMs())) / (1000 * this.#rate)
   }
 
-  #bent(realMs: number): number {
+  #skewedUs(realMs: number): number {
     return this.#anchorUs + (realMs - this.#anchorMs) * 1000 * this.#rate
   }
 }

@@ -1,10 +1,10 @@
-/** Gives back the memory that recovery passed through: a log is read and decoded whole, and only a fraction of that stays. */
+/** Forces a garbage collection after recovery, which decodes the whole log but retains only a fraction of it. */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
-/** Once, after a long log was replayed: V8 would keep the pages, and the process would look as if it had leaked them. */
+/** Call once after replaying a long log. Otherwise V8 keeps the pages, and the process appears to leak. */
 export function collectGarbage(): void {
   setFlagsFromString('--expose-gc')
-  const collect: unknown = runInNewContext('gc')
-  if (typeof collect === 'function') collect()
+  const gc: unknown = runInNewContext('gc')
+  if (typeof gc === 'function') gc()
 }

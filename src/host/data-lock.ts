@@ -1,4 +1,4 @@
-/** Two processes that append to one log destroy it: a data folder belongs to the process that its lock names. */
+/** A lock file that gives one process exclusive use of a data folder. Two processes appending to one log would corrupt it. */
 import { readFileSync, renameSync, unlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { processState } from './process-identity.ts'
@@ -8,24 +8,24 @@ export class DataFolderInUse extends Error {
   readonly code = 'in-use'
 }
 
-/** Takes the folder for this process, or throws DataFolderInUse. The lock of a dead process is taken over. */
+/** Locks the folder for this process, or throws DataFolderInUse. A dead process's lock is taken over. */
 export function lockDataFolder(dataDir: string): void {
   const path = join(dataDir, 'lock')
-  const own = `${process.pid} ${startOf(process.pid)}\n`
-  if (create(path, own)) return
+  const own = `${process.pid} ${startTimeOf(process.pid)}\n`
+  if (createExclusive(path, own)) return
   const found = readFileSync(path, 'utf8')
-  if (holderLives(found)) throw inUse(dataDir, found)
-  // Moved aside, not deleted: if another starter took the dead lock over in between, what is moved is its live one.
+  if (isHolderAlive(found)) throw inUseError(dataDir, found)
+  // Rename the stale lock instead of deleting it: if another process took it over meanwhile, its live lock can be restored.
   const aside = `${path}.${process.pid}`
   renameSync(path, aside)
   const moved = readFileSync(aside, 'utf8')
-  // Not linked: exFAT and some shares have no links.
-  if (moved !== found) create(path, moved)
+  // Restore by writing a new file, since exFAT and some network shares have no hard links.
+  if (moved !== found) createExclusive(path, moved)
   unlinkSync(aside)
-  if (moved !== found || !create(path, own)) throw inUse(dataDir, moved)
+  if (moved !== found || !createExclusive(path, own)) throw inUseError(dataDir, moved)
 }
 
-function create(path: string, text: string): boolean {
+function createExclusive(path: string, text: string): boolean {
   try {
     writeFileSync(path, text, { flag: 'wx' })
     return true
@@ -35,7 +35,7 @@ function create(path: string, text: string): boolean {
   }
 }
 
-function holderLives(lock: string): boolean {
+function isHolderAlive(lock: string): boolean {
   const [pid = '', start = ''] = lock.trim().split(' ')
   const id = Number(pid)
   if (!Number.isSafeInteger(id) || id <= 0 || id === process.pid) return false
@@ -43,11 +43,11 @@ function holderLives(lock: string): boolean {
   return state.alive && (state.start === null || start === 'unknown' || state.start === start)
 }
 
-function startOf(pid: number): string {
+function startTimeOf(pid: number): string {
   const state = processState(pid)
   return (state.alive ? state.start : null) ?? 'unknown'
 }
 
-function inUse(dataDir: string, lock: string): DataFolderInUse {
+function inUseError(dataDir: string, lock: string): DataFolderInUse {
   return new DataFolderInUse(`${dataDir} belongs to process ${lock.trim().split(' ')[0]}, which is running`)
 }

@@ -1,4 +1,4 @@
-/** A node's disk: both streams, the sync mode, and the faults that the lab lays over them. */
+/** A node's real disk: writes and fsyncs both write-ahead log streams according to the sync mode, and injects disk faults. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Stream } from '../machine/contract.ts'
 import type { DiskWrite, SegmentDrop, StoredStream } from '../node/types.ts'
@@ -7,98 +7,101 @@ import type { DiskFault, SyncMode } from './ipc.ts'
 import { StreamFile } from './stream-file.ts'
 import { syncFolder } from './sync-folder.ts'
 
-/** The disk refused; the node must halt. A failed sync is never tried again: the kernel may have dropped what it could not write. */
+/** A disk error, after which the node must halt. A failed fsync is never retried, since the kernel may have dropped the dirty pages. */
 export class DiskFailure extends Error {
   static override readonly name = 'DiskFailure'
   readonly code = 'disk'
 }
 
-export interface DiskOptions {
+export interface NodeDiskOptions {
   readonly dataDir: string
   readonly sync: SyncMode
   readonly fault: DiskFault
-  /** Everything up to this position may be counted on, as the sync mode understands it. */
+  /** Called when all records up to this position are durable, as far as the sync mode guarantees. */
   onStored(stream: Stream, upTo: number): void
-  /** Once at most; nothing is stored after it. */
+  /** Called at most once; nothing is stored afterwards. */
   onFailure(failure: DiskFailure): void
 }
 
-/** In `batch` mode syncs of one stream start at least this far apart, and what comes meanwhile shares the next. */
+/** In `batch` mode, the minimum interval between fsyncs of one stream. Writes that arrive meanwhile share the next fsync. */
 const BATCH_MS = 10
-/** How often the mark moves in `never` mode. */
+/** Interval of the background fsync in `never` mode. */
 const LAZY_SYNC_MS = 5_000
-const SAMPLES = 256
+const LATENCY_SAMPLES = 256
 const STREAMS: readonly Stream[] = ['log', 'bulk']
 
-interface Lane {
+interface StreamState {
   readonly file: StreamFile
-  /** What the next lazy sync will cover; null when the mark is up to date. */
-  unmarked: Uint8Array | null
-  /** A lazy sync is on its way; a slow disk may take longer than their interval. */
-  lazily: boolean
+  /** The sync mark that the next background fsync will write; null if the mark is up to date. */
+  pendingMark: Uint8Array | null
+  /** Whether a background fsync is running. On a slow disk one can outlast the interval. */
+  isLazySyncRunning: boolean
   syncStartedMs: number
-  /** How long the stream was that the last sync covered. */
-  synced: number
+  /** The stream length that the last fsync covered. */
+  syncedLength: number
 }
 
-/** A drop, and how long both streams were when it was asked for: what replaces the dropped may be in either, and was not synced yet in `never` mode. */
-interface WaitingDrop extends SegmentDrop {
+/**
+ * A requested segment deletion, with the lengths of both streams at that time. The replacement data may be in either stream, and in `never`
+ * mode is not yet synced.
+ */
+interface PendingDrop extends SegmentDrop {
   readonly lengths: Readonly<Record<Stream, number>>
 }
 
 export class NodeDisk {
-  readonly #options: DiskOptions
-  readonly #lanes: Readonly<Record<Stream, Lane>>
+  readonly #options: NodeDiskOptions
+  readonly #streams: Readonly<Record<Stream, StreamState>>
   readonly #samplesUs: number[] = []
-  readonly #lazy: NodeJS.Timeout | null
+  readonly #lazySyncTimer: NodeJS.Timeout | null
   #fault: DiskFault
-  /** Makes a sync that is being slowed look how slow the disk is now. */
-  readonly #slowed = new Set<() => void>()
+  /** Callbacks that make delayed fsyncs recompute their delay when the fault changes. */
+  readonly #delayedSyncs = new Set<() => void>()
   #syncs = 0
   #failed = false
-  /** The names of new files are durable only once their folder is synced. */
-  #folder: Promise<void> | null = null
-  #drops: WaitingDrop[] = []
+  /** The running fsync of the data folder, without which the names of new files are not durable. */
+  #folderSync: Promise<void> | null = null
+  #drops: PendingDrop[] = []
   #dropping = false
 
-  /** Opens or creates the files. Throws DataFolderInUse when another living process has them. */
-  constructor(options: DiskOptions) {
+  /** Opens or creates the files. Throws DataFolderInUse if another live process holds the folder. */
+  constructor(options: NodeDiskOptions) {
     this.#options = options
     this.#fault = options.fault
     lockDataFolder(options.dataDir)
-    this.#lanes = { log: lane(options.dataDir, 'log'), bulk: lane(options.dataDir, 'bulk') }
-    if (this.#lanes.log.file.created || this.#lanes.bulk.file.created) this.#syncNames('log')
-    this.#lazy = options.sync === 'never' ? setInterval(() => this.#syncLazily(), LAZY_SYNC_MS) : null
+    this.#streams = { log: openStreamState(options.dataDir, 'log'), bulk: openStreamState(options.dataDir, 'bulk') }
+    if (this.#streams.log.file.created || this.#streams.bulk.file.created) this.#syncFolder('log')
+    this.#lazySyncTimer = options.sync === 'never' ? setInterval(() => this.#syncLazily(), LAZY_SYNC_MS) : null
   }
 
   read(): Readonly<Record<Stream, StoredStream>> {
-    return { log: this.#lanes.log.file.read(), bulk: this.#lanes.bulk.file.read() }
+    return { log: this.#streams.log.file.read(), bulk: this.#streams.bulk.file.read() }
   }
 
-  /** After recovery and before the first turn. */
-  settle(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
+  /** Truncates, fsyncs and marks both streams. Call after recovery and before the first turn. */
+  finishRecovery(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
     for (const stream of STREAMS) {
-      this.#lanes[stream].file.settle(keep[stream], marks[stream])
-      this.#lanes[stream].synced = keep[stream]
+      this.#streams[stream].file.finishRecovery(keep[stream], marks[stream])
+      this.#streams[stream].syncedLength = keep[stream]
     }
   }
 
-  /** A sync that is being slowed goes on as slow as the disk is now. */
-  bend(fault: DiskFault): void {
+  /** Replaces the injected fault. Fsyncs that are already delayed use the new delay. */
+  setFault(fault: DiskFault): void {
     this.#fault = fault
-    for (const hurry of this.#slowed) hurry()
+    for (const recheck of this.#delayedSyncs) recheck()
   }
 
   /** Starts a write; the core never has two of one stream in flight. */
-  begin(write: DiskWrite): void {
+  startWrite(write: DiskWrite): void {
     if (this.#failed) return
     this.#store(write).catch((error: unknown) => this.#fail(write.stream, error))
   }
 
-  /** Deletes segments in its own time. */
+  /** Schedules the deletion of segments. */
   drop(drop: SegmentDrop): void {
-    this.#drops.push({ ...drop, lengths: { log: this.#lanes.log.file.length, bulk: this.#lanes.bulk.file.length } })
-    this.#dropMore()
+    this.#drops.push({ ...drop, lengths: { log: this.#streams.log.file.length, bulk: this.#streams.bulk.file.length } })
+    this.#dropNext()
   }
 
   get syncs(): number {
@@ -106,118 +109,118 @@ export class NodeDisk {
   }
 
   get bytes(): number {
-    return this.#lanes.log.file.bytes + this.#lanes.bulk.file.bytes
+    return this.#streams.log.file.bytes + this.#streams.bulk.file.bytes
   }
 
-  /** Over the newest syncs, the injected slowness included. Microseconds; 0 before the first. */
+  /** The 99th percentile of recent fsync latencies, including injected delay; 0 before the first fsync. */
   syncP99Us(): number {
     const sorted = [...this.#samplesUs].sort((a, b) => a - b)
     return sorted[Math.max(0, Math.ceil(sorted.length * 0.99) - 1)] ?? 0
   }
 
-  /** Stops the lazy syncs; what is in flight ends by itself and is not reported. */
+  /** Stops background fsyncs. Writes in flight finish but are not reported. */
   stop(): void {
     this.#failed = true
-    if (this.#lazy !== null) clearInterval(this.#lazy)
+    if (this.#lazySyncTimer !== null) clearInterval(this.#lazySyncTimer)
   }
 
   async #store(write: DiskWrite): Promise<void> {
     const { stream, upTo, mark } = write
-    const lane = this.#lanes[stream]
-    if (this.#fault.full) throw injected('ENOSPC', 'no space left on device, write')
-    if (lane.file.append(write)) this.#syncNames(stream)
+    const lane = this.#streams[stream]
+    if (this.#fault.full) throw injectedError('ENOSPC', 'no space left on device, write')
+    if (lane.file.append(write)) this.#syncFolder(stream)
     if (this.#options.sync === 'never') {
-      lane.unmarked = mark
+      lane.pendingMark = mark
       this.#options.onStored(stream, upTo)
       return
     }
-    const restMs = this.#options.sync === 'batch' ? lane.syncStartedMs + BATCH_MS - performance.now() : 0
-    if (restMs > 0) await pause(restMs)
+    const remainingMs = this.#options.sync === 'batch' ? lane.syncStartedMs + BATCH_MS - performance.now() : 0
+    if (remainingMs > 0) await pause(remainingMs)
     await this.#sync(lane, mark)
     if (!this.#failed) this.#options.onStored(stream, upTo)
   }
 
-  /** The mark moves after the sync and before anybody hears of it, so what was promised is never above it. */
-  async #sync(lane: Lane, mark: Uint8Array): Promise<void> {
+  /** Writes the sync mark after the fsync and before reporting it, so acknowledged data never lies above the mark. */
+  async #sync(lane: StreamState, mark: Uint8Array): Promise<void> {
     const startMs = performance.now()
     const { length } = lane.file
     lane.syncStartedMs = startMs
-    await this.#slowDown(startMs)
-    if (this.#fault.fail) throw injected('EIO', 'i/o error, fdatasync')
+    await this.#injectDelay(startMs)
+    if (this.#fault.fail) throw injectedError('EIO', 'i/o error, fdatasync')
     await lane.file.sync()
-    if (this.#folder !== null) await this.#folder
+    if (this.#folderSync !== null) await this.#folderSync
     if (this.#failed) return
-    lane.file.mark(mark)
-    lane.synced = length
-    this.#samplesUs[this.#syncs % SAMPLES] = Math.round((performance.now() - startMs) * 1000)
+    lane.file.writeMark(mark)
+    lane.syncedLength = length
+    this.#samplesUs[this.#syncs % LATENCY_SAMPLES] = Math.round((performance.now() - startMs) * 1000)
     this.#syncs++
-    this.#dropMore()
+    this.#dropNext()
   }
 
-  #syncNames(stream: Stream): void {
+  #syncFolder(stream: Stream): void {
     const folder = syncFolder(this.#options.dataDir)
-    this.#folder = folder
+    this.#folderSync = folder
     folder.then(
       () => {
-        if (this.#folder === folder) this.#folder = null
+        if (this.#folderSync === folder) this.#folderSync = null
       },
       (error: unknown) => this.#fail(stream, error),
     )
   }
 
-  /** The first drop that waits, if what replaces it is synced; then the next. */
-  #dropMore(): void {
+  /** Runs the pending deletions in order, each once its replacement data is synced. */
+  #dropNext(): void {
     const [next] = this.#drops
     if (next === undefined || this.#dropping || this.#failed) return
-    if (STREAMS.some((stream) => this.#lanes[stream].synced < next.lengths[stream])) return
+    if (STREAMS.some((stream) => this.#streams[stream].syncedLength < next.lengths[stream])) return
     this.#dropping = true
     this.#delete(next)
       .then(() => {
         this.#drops = this.#drops.slice(1)
         this.#dropping = false
-        this.#dropMore()
+        this.#dropNext()
       })
       .catch((error: unknown) => this.#fail(next.stream, error))
   }
 
-  /** Each deletion is durable before the next, or a power cut could undo some of them and leave a gap. */
+  /** Makes each deletion durable before the next; otherwise a power cut could undo some of them and leave a gap. */
   async #delete({ stream, before }: SegmentDrop): Promise<void> {
-    const { file } = this.#lanes[stream]
-    while (!this.#failed && file.first < before) {
-      if (this.#fault.fail) throw injected('EIO', 'i/o error, fsync')
+    const { file } = this.#streams[stream]
+    while (!this.#failed && file.startOffset < before) {
+      if (this.#fault.fail) throw injectedError('EIO', 'i/o error, fsync')
       await syncFolder(this.#options.dataDir)
       await file.dropOldest()
     }
   }
 
-  /** Until the sync has taken as long as the lab wants it to now. */
-  async #slowDown(startMs: number): Promise<void> {
+  /** Waits until the injected fsync delay has passed. The delay may change during the wait. */
+  async #injectDelay(startMs: number): Promise<void> {
     for (;;) {
-      const restMs = startMs + this.#fault.slowMs - performance.now()
-      if (restMs <= 0) return
+      const remainingMs = startMs + this.#fault.slowMs - performance.now()
+      if (remainingMs <= 0) return
       await new Promise<void>((resolve) => {
-        const again = (): void => {
+        const recheck = (): void => {
           clearTimeout(timer)
-          this.#slowed.delete(again)
+          this.#delayedSyncs.delete(recheck)
           resolve()
         }
-        const timer = setTimeout(again, restMs)
-        this.#slowed.add(again)
+        const timer = setTimeout(recheck, remainingMs)
+        this.#delayedSyncs.add(recheck)
       })
     }
   }
 
   #syncLazily(): void {
     for (const stream of STREAMS) {
-      const lane = this.#lanes[stream]
-      const mark = lane.unmarked
-      if (mark === null || lane.lazily) continue
-      lane.unmarked = null
-      lane.lazily = true
+      const lane = this.#streams[stream]
+      const mark = lane.pendingMark
+      if (mark === null || lane.isLazySyncRunning) continue
+      lane.pendingMark = null
+      lane.isLazySyncRunning = true
       this.#sync(lane, mark)
         .catch((error: unknown) => this.#fail(stream, error))
         .finally(() => {
-          lane.lazily = false
+          lane.isLazySyncRunning = false
         })
     }
   }
@@ -230,10 +233,16 @@ export class NodeDisk {
   }
 }
 
-function lane(dataDir: string, stream: Stream): Lane {
-  return { file: new StreamFile(dataDir, stream), unmarked: null, lazily: false, syncStartedMs: Number.NEGATIVE_INFINITY, synced: 0 }
+function openStreamState(dataDir: string, stream: Stream): StreamState {
+  return {
+    file: new StreamFile(dataDir, stream),
+    pendingMark: null,
+    isLazySyncRunning: false,
+    syncStartedMs: Number.NEGATIVE_INFINITY,
+    syncedLength: 0,
+  }
 }
 
-function injected(code: string, what: string): Error {
+function injectedError(code: string, what: string): Error {
   return new Error(`${code}: ${what} (injected)`)
 }

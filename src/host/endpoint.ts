@@ -1,55 +1,55 @@
 /**
- * An endpoint of the lab's network as a real socket: it reads, lets the core take a turn, sends what the turn says, and wakes
- * at the machine's deadline. Nodes and clients run this same loop; a node adds a disk and an IPC channel around it.
+ * The event loop of an endpoint on a real UDP socket: receives datagrams, runs a turn of the core, sends its output, and wakes at the
+ * machine's deadline. Nodes and clients share this loop.
  */
 import type { RemoteInfo, Socket } from 'node:dgram'
 import type { EndpointId } from '../machine/contract.ts'
 import type { NodeCore } from '../node/core.ts'
-import { Tally } from '../node/counters.ts'
-import { DrainRule } from '../node/tick.ts'
+import { NamedCounters } from '../node/counters.ts'
+import { DrainPolicy } from '../node/tick.ts'
 import type { Datagram, Turn } from '../node/types.ts'
-import type { Clock } from './clock.ts'
+import type { HostClock } from './clock.ts'
 import { LOOPBACK, openSocket } from './udp.ts'
 
 /** Virtual ports on 127.0.0.1, by endpoint. */
 export type Addresses = Readonly<Record<EndpointId, number>>
 
-export interface EndpointOptions {
+export interface UdpEndpointOptions {
   readonly core: NodeCore
-  readonly clock: Clock
+  readonly clock: HostClock
   readonly addresses?: Addresses
-  /** Each turn, before its datagrams leave: so a sync works in the thread pool while the loop sends. */
+  /** Called for each turn before its datagrams are sent, so that an fsync runs in the thread pool while the loop sends. */
   onTurn(turn: Turn): void
-  /** The core or the machine threw, or the socket broke. The endpoint has stopped: it sends nothing more. */
+  /** Called if the core or machine throws, or the socket fails. The endpoint has then stopped and sends nothing more. */
   onFailure(error: unknown): void
 }
 
-/** What may wait in our half of the socket when the kernel takes no more; beyond it datagrams are dropped. */
+/** Limit on the user-space send queue, which grows when the kernel's buffer is full. Further datagrams are dropped. */
 const MAX_SEND_QUEUE_BYTES = 8 * 1024 * 1024
-/** Timers beyond this are rearmed when they fire: setTimeout counts 31 bits. */
+/** Longer timers are re-armed when they fire, since setTimeout takes only 31 bits. */
 const MAX_TIMER_MS = 3_600_000
 
-export class Endpoint {
+export class UdpEndpoint {
   readonly #core: NodeCore
-  readonly #clock: Clock
-  readonly #options: EndpointOptions
+  readonly #clock: HostClock
+  readonly #options: UdpEndpointOptions
   readonly #socket: Socket
-  readonly #drain = new DrainRule()
-  readonly #dropped = new Tally()
+  readonly #drain = new DrainPolicy()
+  readonly #dropped = new NamedCounters()
   readonly #ports = new Map<EndpointId, number>()
   readonly #ids = new Map<number, EndpointId>()
   #state: 'bound' | 'turning' | 'stopped' = 'bound'
   #scheduled = false
-  #brought = false
+  #hasNewInput = false
   #timer: NodeJS.Timeout | null = null
   #timerAtMs = Number.POSITIVE_INFINITY
 
-  /** Binds a fresh port on 127.0.0.1. Rejects when the system refuses one. */
-  static async open(options: EndpointOptions): Promise<Endpoint> {
-    return new Endpoint(options, await openSocket())
+  /** Binds a new port on 127.0.0.1. Rejects with the system's error. */
+  static async open(options: UdpEndpointOptions): Promise<UdpEndpoint> {
+    return new UdpEndpoint(options, await openSocket())
   }
 
-  private constructor(options: EndpointOptions, socket: Socket) {
+  private constructor(options: UdpEndpointOptions, socket: Socket) {
     this.#options = options
     this.#core = options.core
     this.#clock = options.clock
@@ -59,7 +59,7 @@ export class Endpoint {
     socket.on('error', (error) => this.#fail(error))
   }
 
-  /** The real port, which the shim maps. */
+  /** The real port, which the shim maps to a virtual one. */
   get port(): number {
     return this.#socket.address().port
   }
@@ -69,7 +69,7 @@ export class Endpoint {
     return this.#dropped.record
   }
 
-  /** Replaces the virtual addresses: from others nothing is read, to others nothing is sent. */
+  /** Replaces the table of virtual addresses. Datagrams from or to other addresses are dropped. */
   setAddresses(addresses: Addresses): void {
     this.#ports.clear()
     this.#ids.clear()
@@ -79,16 +79,16 @@ export class Endpoint {
     }
   }
 
-  /** From now on the core takes turns, the first at once. It must have recovered. */
-  begin(): void {
+  /** Starts running turns, the first one immediately. The core must have recovered. */
+  start(): void {
     if (this.#state !== 'bound') return
     this.#state = 'turning'
     this.wake()
   }
 
-  /** The core has been given something (a control, a finished write), or time was bent. */
+  /** Schedules a turn. Call after giving the core a control or a completed write, or after changing the clock. */
   wake(): void {
-    this.#brought = true
+    this.#hasNewInput = true
     this.#schedule()
   }
 
@@ -123,20 +123,20 @@ export class Endpoint {
     this.wake()
   }
 
-  /** One turn for all that one turn of the event loop reads: reading comes before `setImmediate`. */
+  /** Schedules one turn for all datagrams of an event-loop iteration: socket reads run before `setImmediate`. */
   #schedule(): void {
     if (this.#scheduled || this.#state !== 'turning') return
     this.#scheduled = true
     setImmediate(() => {
       this.#scheduled = false
-      if (this.#state === 'turning') this.#run()
+      if (this.#state === 'turning') this.#runTurn()
     })
   }
 
-  #run(): void {
+  #runTurn(): void {
     const nowUs = this.#clock.nowUs()
-    const decision = this.#drain.decide(nowUs, this.#core.deadlineUs, this.#brought)
-    this.#brought = false
+    const decision = this.#drain.decide(nowUs, this.#core.deadlineUs, this.#hasNewInput)
+    this.#hasNewInput = false
     if (decision === 'drain') {
       this.#schedule()
       return
@@ -150,11 +150,11 @@ export class Endpoint {
       return
     }
     if (this.#core.pending > 0) this.#schedule()
-    this.#arm()
+    this.#armTimer()
   }
 
   #send({ to, bytes }: Datagram): void {
-    // A turn's own listener may have stopped us: a halted node says nothing more.
+    // `onTurn` may have closed the endpoint, and a halted node must not send.
     if (this.#state === 'stopped') return
     const port = this.#ports.get(to)
     if (port === undefined) this.#dropped.add('unmapped')
@@ -162,24 +162,26 @@ export class Endpoint {
     else this.#socket.send(bytes, port, LOOPBACK, this.#onSent)
   }
 
-  /** A refused datagram (EMSGSIZE, ENOBUFS) is a lost one, and the protocol knows how to lose. */
+  /** Counts a failed send (EMSGSIZE, ENOBUFS) as a lost datagram, which every protocol tolerates. */
   readonly #onSent = (error: Error | null): void => {
     if (error !== null) this.#dropped.add('code' in error ? String(error.code) : error.message)
   }
 
-  /** A deadline that moves away (every heartbeat does that) leaves the timer alone: it looks again when it fires. */
-  #arm(): void {
+  /**
+   * Keeps the running timer if the deadline moved later, as it does on every heartbeat. The timer checks the deadline again when it fires.
+   */
+  #armTimer(): void {
     const { deadlineUs } = this.#core
     if (deadlineUs === Number.POSITIVE_INFINITY || this.#state !== 'turning') return
-    const restMs = Math.min(MAX_TIMER_MS, Math.max(0, this.#clock.realMsUntil(deadlineUs)))
-    const atMs = performance.now() + restMs
+    const remainingMs = Math.min(MAX_TIMER_MS, Math.max(0, this.#clock.realMsUntil(deadlineUs)))
+    const atMs = performance.now() + remainingMs
     if (this.#timer !== null && this.#timerAtMs <= atMs) return
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#timerAtMs = atMs
     this.#timer = setTimeout(() => {
       this.#timer = null
       if (this.#clock.nowUs() >= this.#core.deadlineUs) this.#schedule()
-      else this.#arm()
-    }, Math.ceil(restMs))
+      else this.#armTimer()
+    }, Math.ceil(remainingMs))
   }
 }

@@ -1,8 +1,9 @@
+/** Errors caused by the environment, and helpers that turn an error into text. */
 import { getSystemErrorMap } from 'node:util'
 
 /**
- * The machine under the lab refused something: a process could not be spawned, a folder not written, a port not bound.
- * Not a verdict on the store: a run that meets one ends with exit code 3.
+ * The operating system denied something: spawning a process, writing a folder or binding a port. This is no verdict on the store; the run
+ * ends with exit code 3.
  */
 export class EnvironmentFailure extends Error {
   static override readonly name = 'EnvironmentFailure'
@@ -13,7 +14,7 @@ export class EnvironmentFailure extends Error {
   }
 }
 
-/** A node came to its end before it was up: `why` is its own last word, or how it ended. */
+/** A node exited before it was ready. `why` is its halt reason, or how it exited. */
 export class NodeDidNotStart extends Error {
   static override readonly name = 'NodeDidNotStart'
   readonly code = 'did-not-start'
@@ -27,11 +28,11 @@ export class NodeDidNotStart extends Error {
   }
 }
 
-/** Why the system refused, in its name for it and in words: `EACCES (permission denied)`. */
-export function reasonOf(error: unknown): string {
+/** Formats a system error as its code and description: `EACCES (permission denied)`. */
+export function systemReasonOf(error: unknown): string {
   if (!(error instanceof Error) || !('code' in error)) return messageOf(error)
-  const words = 'errno' in error && typeof error.errno === 'number' ? getSystemErrorMap().get(error.errno)?.[1] : undefined
-  return words === undefined ? String(error.code) : `${error.code} (${words})`
+  const description = 'errno' in error && typeof error.errno === 'number' ? getSystemErrorMap().get(error.errno)?.[1] : undefined
+  return description === undefined ? String(error.code) : `${error.code} (${description})`
 }
 
 export function messageOf(error: unknown): string {

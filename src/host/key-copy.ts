@@ -1,17 +1,17 @@
-/** What a machine answers to `peek`, short enough to go with every status. */
-import type { KeyCopy } from './ipc.ts'
+/** Shortens a machine's response to `peek`, so that it can be sent with every status report. */
+import type { WatchedKey } from './ipc.ts'
 
-/** More of a value than any picture shows. Characters. */
-const MOST = 80
+/** No view shows more characters of a value than this. */
+const MAX_VALUE_CHARS = 80
 
-/** Null from a machine that keeps no keys. */
-export function keyCopy(key: string, answer: unknown): KeyCopy | null {
+/** Returns null if the machine stores no keys. */
+export function toWatchedKey(key: string, answer: unknown): WatchedKey | null {
   if (typeof answer !== 'object' || answer === null || !('value' in answer)) return null
   const { value, hinted = null, elsewhere = false } = answer as Readonly<Record<string, unknown>>
-  return { key, value: short(value), hinted: short(hinted), elsewhere: elsewhere === true }
+  return { key, value: truncate(value), hinted: truncate(hinted), elsewhere: elsewhere === true }
 }
 
-function short(value: unknown): string | null {
+function truncate(value: unknown): string | null {
   if (typeof value !== 'string') return null
-  return value.length <= MOST ? value : `${value.slice(0, MOST - 1)}…`
+  return value.length <= MAX_VALUE_CHARS ? value : `${value.slice(0, MAX_VALUE_CHARS - 1)}…`
 }

@@ -1,44 +1,44 @@
 /**
- * The channel to the lab is a node's lifeline. A stopped node does not see it break, so each node that does kills its
- * siblings before itself.
+ * Ends a node process when its IPC channel to the lab closes. A paused process cannot notice that, so each running node first kills its
+ * siblings.
  */
 import { processState } from './process-identity.ts'
 
 interface Sibling {
   readonly pid: number
-  /** As it was when the lab named it; null where the system does not tell. */
+  /** The process's start time when the lab reported its pid; null if the system does not provide it. */
   readonly start: string | null
 }
 
-export class Lifeline {
+export class OrphanGuard {
   #siblings: Sibling[] = []
 
-  /** From now on this process ends when the lab does. */
-  hold(): void {
-    process.on('disconnect', () => this.#end())
-    if (process.connected !== true) this.#end()
+  /** Makes this process exit when the lab does. */
+  install(): void {
+    process.on('disconnect', () => this.#killSiblingsAndExit())
+    if (process.connected !== true) this.#killSiblingsAndExit()
   }
 
-  /** Each is looked up once: of a hundred nodes that start, everybody hears a hundred times. */
+  /** Caches each pid's start time, because the whole list is resent whenever a node starts. */
   setSiblings(pids: readonly number[]): void {
-    const known = new Map(this.#siblings.map((sibling) => [sibling.pid, sibling]))
+    const byPid = new Map(this.#siblings.map((sibling) => [sibling.pid, sibling]))
     this.#siblings = pids.flatMap((pid) => {
-      const before = known.get(pid)
-      if (before !== undefined) return [before]
+      const cached = byPid.get(pid)
+      if (cached !== undefined) return [cached]
       const state = pid === process.pid ? { alive: false as const } : processState(pid)
       return state.alive ? [{ pid, start: state.start }] : []
     })
   }
 
-  #end(): void {
+  #killSiblingsAndExit(): void {
     for (const { pid, start } of this.#siblings) {
       const state = processState(pid)
-      // Another process may have its number by now.
+      // The pid may have been reused by another process.
       if (!state.alive || state.start !== start) continue
       try {
         process.kill(pid, 'SIGKILL')
       } catch {
-        // It went by itself between the two lines.
+        // The process exited after the check.
       }
     }
     process.exit(0)

@@ -1,10 +1,10 @@
-/** How a node process begins. Each mode has a program of its own (`programs/`), so that a server compiles no other mode. */
+/** Entry point of a node process. Each mode has its own `process-main.ts` that calls it, so that a node loads no other mode. */
 import { withClockBugs } from '../modes/clock-bugs.ts'
 import type { Mode } from '../modes/mode.ts'
 import type { NodeConfig } from './ipc.ts'
 import { NodeProgram } from './program.ts'
 
-/** The one argument of the process is a NodeConfig as JSON. Exits with 2 when it is not. */
+/** Reads a NodeConfig as JSON from the process's only argument, and exits with code 2 if it is invalid. */
 export function runNode(mode: Mode): void {
   const config = readConfig(process.argv[2])
   if (config?.mode !== mode.name) {

@@ -1,8 +1,8 @@
-/** Makes a folder and those above it. */
+/** Creates a folder and its missing parents. */
 import { mkdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** Parent by parent, since Node's own `recursive` tries for ever where a folder is there and refuses every name, as /proc does. */
+/** Avoids Node's `recursive` option, which loops forever under an existing folder that rejects every name, such as /proc. */
 export function makeFolder(path: string, mode = 0o777): void {
   if (isFolder(path)) return
   const parent = dirname(path)
@@ -10,7 +10,7 @@ export function makeFolder(path: string, mode = 0o777): void {
   try {
     mkdirSync(path, { mode })
   } catch (error) {
-    // Somebody else was quicker.
+    // Another process may have created the folder meanwhile.
     if (!isFolder(path)) throw error
   }
 }

@@ -1,11 +1,14 @@
-/** What a node tells the lab. A lab that does not read (stopped, or drowning) costs its nodes no memory: what it misses is counted. */
+/**
+ * A node's IPC channel to the lab, with bounded buffering. If the lab is paused or overloaded, messages are dropped and lost events are
+ * counted.
+ */
 import type { MachineEvent } from '../machine/contract.ts'
 import type { FromChild } from './ipc.ts'
 
-/** Messages the channel has not taken yet. */
+/** Limit on messages that the channel has not yet accepted. */
 const MAX_OUTSTANDING = 256
 
-export class ParentLine {
+export class ParentChannel {
   #outstanding = 0
   #statusOutstanding = false
   #eventsLost = 0
@@ -15,7 +18,7 @@ export class ParentLine {
     if (this.#outstanding < MAX_OUTSTANDING) this.#post(message, () => {})
   }
 
-  events(events: readonly MachineEvent[]): void {
+  sendEvents(events: readonly MachineEvent[]): void {
     if (this.#outstanding >= MAX_OUTSTANDING) {
       this.#eventsLost += events.length
       return
@@ -25,8 +28,8 @@ export class ParentLine {
     this.#post({ type: 'events', events: lost === 0 ? events : [{ type: 'events-lost', count: lost }, ...events] }, () => {})
   }
 
-  /** The newest status is the only one worth having: one at a time. */
-  status(message: FromChild & { readonly type: 'status' }): void {
+  /** Sends a status report, unless the previous one is still outstanding. */
+  sendStatus(message: FromChild & { readonly type: 'status' }): void {
     if (this.#statusOutstanding) return
     this.#statusOutstanding = true
     this.#post(message, () => {
@@ -34,21 +37,21 @@ export class ParentLine {
     })
   }
 
-  /** Calls back when the channel has taken it, or cannot. */
-  lastWord(reason: string, said: () => void): void {
-    this.#post({ type: 'halt', reason }, said)
+  /** Calls `onSent` when the channel has accepted the message, or is closed. */
+  sendHalt(reason: string, onSent: () => void): void {
+    this.#post({ type: 'halt', reason }, onSent)
   }
 
-  #post(message: FromChild, taken: () => void): void {
+  #post(message: FromChild, onSent: () => void): void {
     if (process.send === undefined || !process.connected) {
-      taken()
+      onSent()
       return
     }
     this.#outstanding++
-    // A channel that closes meanwhile ends the process by itself.
+    // Errors are ignored: the process exits anyway when the channel closes.
     process.send(message, undefined, undefined, () => {
       this.#outstanding--
-      taken()
+      onSent()
     })
   }
 }

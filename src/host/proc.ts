@@ -1,19 +1,16 @@
-/**
- * What Linux tells of its processes, in the files of /proc. Other systems have no such folder and some containers hide it, so every answer may
- * be null, and whoever asks must do without.
- */
+/** Reads process information from Linux's /proc. Other systems and some containers have none, so callers must handle null. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** `SPLITBRAIN_PROC` names another folder: one that is not there makes this a system that tells nothing, for tests. */
-const FOLDER = process.env.SPLITBRAIN_PROC ?? '/proc'
+/** Tests set `SPLITBRAIN_PROC` to a missing folder, to simulate a system without /proc. */
+const PROC_FOLDER = process.env.SPLITBRAIN_PROC ?? '/proc'
 
 export function procPath(name: string): string {
-  return join(FOLDER, name)
+  return join(PROC_FOLDER, name)
 }
 
-/** The whole file, or null. */
-export function readProc(name: string, folder = FOLDER): string | null {
+/** Returns the file's content, or null if it cannot be read. */
+export function readProc(name: string, folder = PROC_FOLDER): string | null {
   try {
     return readFileSync(join(folder, name), 'utf8')
   } catch {
@@ -21,7 +18,7 @@ export function readProc(name: string, folder = FOLDER): string | null {
   }
 }
 
-/** The memory of this process. On Linux Node reads it from /proc, and throws without that: then the most that the process ever had stands for it. */
+/** Returns this process's resident set size. Falls back to the peak value on Linux without /proc, where Node throws. */
 export function residentBytes(): number {
   try {
     return process.memoryUsage.rss()
@@ -31,19 +28,19 @@ export function residentBytes(): number {
 }
 
 export interface ProcessStat {
-  /** One letter: `R` runs, `S` and `D` wait, `T` is stopped, `Z` has ended. */
+  /** The state letter: `R` running, `S` and `D` waiting, `T` stopped, `Z` zombie. */
   readonly state: string
-  /** Clock ticks since boot, as text. */
+  /** The start time in clock ticks since boot, as text. */
   readonly start: string
   /** Processor time, user and system, in ticks. */
   readonly cpuTicks: number
 }
 
-/** Null when the process is gone, or where the system does not tell. */
-export function processStat(pid: number, folder = FOLDER): ProcessStat | null {
+/** Returns null if the process is gone or /proc is unavailable. */
+export function processStat(pid: number, folder = PROC_FOLDER): ProcessStat | null {
   const stat = readProc(`${pid}/stat`, folder)
   if (stat === null) return null
-  // The name in parentheses may hold anything, spaces too: fields are counted from behind it (proc(5): 3 state, 14 and 15 times, 22 start).
+  // The command name in parentheses may contain spaces, so count fields after it (proc(5): 3 state, 14 and 15 CPU times, 22 start time).
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   const [state, start] = [fields[0], fields[19]]
   return state === undefined || start === undefined ? null : { state, start, cpuTicks: Number(fields[11]) + Number(fields[12]) }

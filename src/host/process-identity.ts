@@ -1,4 +1,4 @@
-/** A pid names a process only together with its start time: pids come back. */
+/** Identifies a process by pid and start time, since pids are reused. */
 import { createHash } from 'node:crypto'
 import { readlinkSync } from 'node:fs'
 import { hostname } from 'node:os'
@@ -6,18 +6,18 @@ import { processStat, procPath, readProc } from './proc.ts'
 
 export type ProcessState =
   | { readonly alive: false }
-  /** `start`: clock ticks since boot, as text; null where the system does not tell. */
+  /** `start` is in clock ticks since boot, as text; null if the system does not provide it. */
   | { readonly alive: true; readonly start: string | null }
 
-/** A zombie counts as dead: it holds nothing any more. */
+/** A zombie counts as dead, since it holds no resources. */
 export function processState(pid: number, folder?: string): ProcessState {
   const stat = processStat(pid, folder)
-  if (stat === null) return signalReaches(pid) ? { alive: true, start: null } : { alive: false }
+  if (stat === null) return processExists(pid) ? { alive: true, start: null } : { alive: false }
   return stat.state === 'Z' || stat.state === 'X' ? { alive: false } : { alive: true, start: stat.start }
 }
 
-/** A process of somebody else is there too, though it may not be asked. */
-export function signalReaches(pid: number): boolean {
+/** Probes with signal 0. EPERM means that the process exists and belongs to another user. */
+export function processExists(pid: number): boolean {
   try {
     process.kill(pid, 0)
     return true
@@ -27,43 +27,43 @@ export function signalReaches(pid: number): boolean {
 }
 
 /**
- * Where a pid means something: one boot of a machine and, on it, one container, since each counts its own processes from 1. Folders may be
- * shared between them. Eight characters, as names of sockets must be short.
+ * Identifies the scope in which pids are valid: one boot of one machine, and one container on it. Folders can be shared across such scopes.
+ * The id has eight characters, since socket paths must be short.
  */
-export function placeOfPids(): string {
-  ownPlace ??= createHash('sha256').update(placeWords()).digest('hex').slice(0, 8)
-  return ownPlace
+export function pidNamespaceId(): string {
+  cachedNamespaceId ??= createHash('sha256').update(describePidNamespace()).digest('hex').slice(0, 8)
+  return cachedNamespaceId
 }
 
-let ownPlace: string | null = null
+let cachedNamespaceId: string | null = null
 
-function placeWords(): string {
+function describePidNamespace(): string {
   try {
     return `${readProc('sys/kernel/random/boot_id')} ${readlinkSync(procPath('self/ns/pid'))}`
   } catch {
-    // Only Linux tells.
+    // The boot id and pid namespace are available on Linux only.
     return hostname()
   }
 }
 
-/** What a process leaves in a folder that it works in: `pid start place`. */
-export function processMark(): string {
+/** The text with which a process marks a folder as its own: `pid start namespace`. */
+export function ownerMark(): string {
   const state = processState(process.pid)
-  return `${process.pid} ${(state.alive ? state.start : null) ?? 'unknown'} ${placeOfPids()}`
+  return `${process.pid} ${(state.alive ? state.start : null) ?? 'unknown'} ${pidNamespaceId()}`
 }
 
-/** `elsewhere`: on another machine, in another container or before a restart, so nobody here can tell whether it still runs. */
-export type Marked = 'running' | 'gone' | 'elsewhere'
+/** `elsewhere`: the owner ran on another machine, in another container or before a reboot, so its state is unknown. */
+export type OwnerState = 'running' | 'gone' | 'elsewhere'
 
-/** Also of a mark that is a pid alone, as earlier versions wrote. */
-export function markedProcess(mark: string): Marked {
-  const [pid = '', start, place] = mark.trim().split(' ')
+/** Also accepts a mark that is only a pid, as earlier versions wrote it. */
+export function ownerStateOf(mark: string): OwnerState {
+  const [pid = '', start, namespace] = mark.trim().split(' ')
   const id = Number(pid)
   if (!Number.isSafeInteger(id) || id <= 0) return 'gone'
-  if (place !== undefined && place !== placeOfPids()) return 'elsewhere'
+  if (namespace !== undefined && namespace !== pidNamespaceId()) return 'elsewhere'
   const state = processState(id)
   if (!state.alive) return 'gone'
-  // A mark of this process has all its parts: whoever wrote less had the same number before, as every first process of a container has.
+  // This process writes full marks, so a bare mark with its pid came from an earlier process. That is common for pid 1 in containers.
   if (start === undefined) return id === process.pid ? 'gone' : 'running'
   return state.start === null || start === 'unknown' || state.start === start ? 'running' : 'gone'
 }

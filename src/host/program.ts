@@ -1,80 +1,82 @@
-/** A node as a real process: the loop of an endpoint, with a disk under it and a line to the lab beside it. */
+/** A node as an OS process: wires a machine to its UDP endpoint, its disk and the IPC channel to the lab. */
 import { writeSync } from 'node:fs'
-import { clockRuleOf } from '../machine/clock-rule.ts'
-import type { Chore, EndpointId, Machine } from '../machine/contract.ts'
-import { seeded, seedOfLife } from '../machine/random.ts'
-import { leadWordsOf } from '../modes/lead-words.ts'
+import { clockBugOf } from '../machine/clock-rule.ts'
+import type { EndpointId, HostTask, Machine } from '../machine/contract.ts'
+import { incarnationSeed, seededRandom } from '../machine/random.ts'
+import { leaderLabelsOf } from '../modes/lead-words.ts'
 import type { Mode } from '../modes/mode.ts'
 import { NodeCore } from '../node/core.ts'
-import { NOTHING_STORED, type Turn } from '../node/types.ts'
-import { BentClock } from './clock.ts'
+import { EMPTY_STREAM, type Turn } from '../node/types.ts'
+import { SkewedClock } from './clock.ts'
 import { crc32 } from './crc32.ts'
 import { NodeDisk } from './disk.ts'
-import { type Addresses, Endpoint } from './endpoint.ts'
-import type { HostStatus, KeyCopy, NodeConfig, ToChild } from './ipc.ts'
-import { kernelDrops } from './kernel-drops.ts'
-import { keyCopy } from './key-copy.ts'
-import { Lifeline } from './lifeline.ts'
-import { ParentLine } from './parent-line.ts'
+import { type Addresses, UdpEndpoint } from './endpoint.ts'
+import type { HostStatus, NodeConfig, ToChild, WatchedKey } from './ipc.ts'
+import { readKernelDrops } from './kernel-drops.ts'
+import { toWatchedKey } from './key-copy.ts'
+import { OrphanGuard } from './lifeline.ts'
+import { ParentChannel } from './parent-line.ts'
 import { residentBytes } from './proc.ts'
 import { StallProbe } from './stall-probe.ts'
-import type { Chores } from './tasks/chores.ts'
+import type { HostTaskHandler } from './tasks/chores.ts'
 
 const HALT_CODE = 70
-/** A shorter log leaves too little behind to spend a collection on. */
+/** Replaying a shorter log leaves too little garbage to justify a forced collection. */
 const LONG_LOG_BYTES = 1_048_576
-/** Looks at the event loop for each status. */
-const STALL_LOOKS = 5
+const STALL_CHECKS_PER_STATUS = 5
 const KERNEL_DROPS_EVERY = 10
-/** A lab that does not read must not keep a halted node alive. */
-const LAST_WORD_MS = 500
+/** Timeout for sending the halt reason, so that an unresponsive lab cannot keep a halted node alive. */
+const HALT_TIMEOUT_MS = 500
 
-type Question = Extract<ToChild, { type: 'inspect' }>
+type InspectRequest = Extract<ToChild, { type: 'inspect' }>
 
 export class NodeProgram {
   readonly #config: NodeConfig
-  readonly #line = new ParentLine()
-  readonly #lifeline = new Lifeline()
-  readonly #clock: BentClock
+  readonly #parent = new ParentChannel()
+  readonly #orphanGuard = new OrphanGuard()
+  readonly #clock: SkewedClock
   #core: NodeCore | null = null
   #disk: NodeDisk | null = null
-  #endpoint: Endpoint | null = null
-  #chores: Promise<Chores> | null = null
+  #endpoint: UdpEndpoint | null = null
+  #hostTasks: Promise<HostTaskHandler> | null = null
   #stalls: StallProbe | null = null
   #statusTimer: NodeJS.Timeout | null = null
-  #statuses = 0
+  #statusCount = 0
   #kernelDrops = 0
   #watchedKey: string | null = null
   #tornBytes = 0
   #replayedBytes = 0
   #halted = false
-  /** Questions that came before the first turn; null after it. Until then the machine has not read its disk, and would answer as a new one. */
-  #early: Question[] | null = []
+  /**
+   * Inspect requests that arrived before the first turn; null afterwards. Until then the machine has not replayed its log and would report
+   * an empty state.
+   */
+  #earlyRequests: InspectRequest[] | null = []
 
   constructor(config: NodeConfig) {
     this.#config = config
-    this.#clock = new BentClock(config.clock)
+    this.#clock = new SkewedClock(config.clock)
   }
 
-  /** Opens disk and socket, says `bound`, and waits for `go`. Any failure from here on halts the process, loudly. */
+  /** Opens the disk and the socket, reports `bound`, and waits for `go`. Any later failure halts the process. */
   async start(mode: Mode): Promise<void> {
-    // Ctrl-C at the lab's terminal, and a closing one, are the lab's to answer.
+    // Ctrl-C and a closing terminal are handled by the lab, not by its nodes.
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
     process.on('uncaughtException', (error) => this.#halt(error))
     process.on('unhandledRejection', (error) => this.#halt(error))
-    this.#lifeline.hold()
+    this.#orphanGuard.install()
     try {
       const core = this.#openCore(mode)
       const options = {
         core,
         clock: this.#clock,
-        onTurn: (turn: Turn) => this.#turned(turn, leadWordsOf(mode).event),
+        onTurn: (turn: Turn) => this.#onTurn(turn, leaderLabelsOf(mode).event),
         onFailure: (error: unknown) => this.#halt(error),
       }
-      const endpoint = await Endpoint.open(options)
+      const endpoint = await UdpEndpoint.open(options)
       this.#endpoint = endpoint
-      process.on('message', (message) => this.#told(message as ToChild, core, endpoint))
-      this.#line.send({ type: 'bound', port: endpoint.port })
+      process.on('message', (message) => this.#onParentMessage(message as ToChild, core, endpoint))
+      this.#parent.send({ type: 'bound', port: endpoint.port })
     } catch (error) {
       this.#halt(error)
     }
@@ -82,33 +84,33 @@ export class NodeProgram {
 
   #openCore(mode: Mode): NodeCore {
     const { id, runId, incarnation, lostDisk, dataDir } = this.#config
-    const clockRule = clockRuleOf(this.#config.bug)
+    const clockRule = clockBugOf(this.#config.bug)
     const core = new NodeCore({
       id,
       runId,
       incarnation,
-      machine: this.#machine(mode),
+      machine: this.#createMachine(mode),
       crc32,
       durable: dataDir !== null,
-      clockRule,
-      stamps: true,
+      clockBug: clockRule,
+      stampEvents: true,
     })
     this.#core = core
     if (dataDir === null) {
-      core.recover({ log: NOTHING_STORED, bulk: NOTHING_STORED }, false)
+      core.recover({ log: EMPTY_STREAM, bulk: EMPTY_STREAM }, false)
       return core
     }
     const disk = this.#openDisk(dataDir, core)
     const { keep, marks, tornBytes } = core.recover(disk.read(), lostDisk)
     this.#tornBytes = tornBytes
     this.#replayedBytes = keep.log + keep.bulk
-    disk.settle(keep, marks)
+    disk.finishRecovery(keep, marks)
     return core
   }
 
-  #machine(mode: Mode): Machine {
+  #createMachine(mode: Mode): Machine {
     const { role, id, members, settings, bug, incarnation, seed } = this.#config
-    const random = seeded(seedOfLife(seed, id, incarnation))
+    const random = seededRandom(incarnationSeed(seed, id, incarnation))
     if (role === 'node') return mode.createNode({ id, members, settings, bug, random })
     if (mode.createHelper === undefined) throw new Error(`${mode.name} has no helpers`)
     return mode.createHelper({ id, nodes: members, helpers: mode.helpers?.(settings) ?? [], settings, bug, random })
@@ -129,7 +131,7 @@ export class NodeProgram {
     return disk
   }
 
-  #told(message: ToChild, core: NodeCore, endpoint: Endpoint): void {
+  #onParentMessage(message: ToChild, core: NodeCore, endpoint: UdpEndpoint): void {
     switch (message.type) {
       case 'go':
         this.#go(message.addresses, endpoint)
@@ -138,93 +140,93 @@ export class NodeProgram {
         endpoint.setAddresses(message.addresses)
         break
       case 'siblings':
-        this.#lifeline.setSiblings(message.pids)
+        this.#orphanGuard.setSiblings(message.pids)
         break
       case 'inspect':
-        if (this.#early === null) this.#answer(message)
-        else this.#early.push(message)
+        if (this.#earlyRequests === null) this.#answerInspect(message)
+        else this.#earlyRequests.push(message)
         break
       case 'control':
         core.control(message.control)
         endpoint.wake()
         break
       case 'clock':
-        this.#clock.bend(message.clock)
+        this.#clock.setFault(message.clock)
         endpoint.wake()
         break
       case 'disk':
-        this.#disk?.bend(message.disk)
+        this.#disk?.setFault(message.disk)
         break
       case 'watch-key':
         this.#watchedKey = message.key
     }
   }
 
-  /** A node that has halted does not answer: an answer tells the lab that the node lives. */
-  #answer({ id, query }: Question): void {
+  /** A halted node must not respond, since the lab takes a response as proof that the node is alive. */
+  #answerInspect({ id, query }: InspectRequest): void {
     if (this.#core === null || this.#halted) return
-    this.#line.send({ type: 'inspected', id, answer: this.#core.inspect(query) })
-    // It may have to ask another one first.
+    this.#parent.send({ type: 'inspected', id, answer: this.#core.inspect(query) })
+    // An offset query needs a turn to send its time request.
     if (query.what === 'offset') this.#endpoint?.wake()
   }
 
-  #go(addresses: Addresses, endpoint: Endpoint): void {
+  #go(addresses: Addresses, endpoint: UdpEndpoint): void {
     endpoint.setAddresses(addresses)
-    endpoint.begin()
+    endpoint.start()
     if (this.#statusTimer !== null) return
     const { statusEveryMs } = this.#config
-    this.#stalls = new StallProbe(statusEveryMs / STALL_LOOKS, (ms) => this.#line.events([{ type: 'stall', ms }]))
-    this.#statusTimer = setInterval(() => this.#report(), statusEveryMs)
+    this.#stalls = new StallProbe(statusEveryMs / STALL_CHECKS_PER_STATUS, (ms) => this.#parent.sendEvents([{ type: 'stall', ms }]))
+    this.#statusTimer = setInterval(() => this.#sendStatus(), statusEveryMs)
   }
 
-  /** `lead`: the event of a node that now decides. */
-  #turned({ writes, drops, events, chores }: Turn, lead: string): void {
-    for (const chore of chores) this.#do(chore)
+  /** `leaderEvent` is the type of the event by which a node announces that it has become leader. */
+  #onTurn({ writes, drops, events, hostTasks }: Turn, leaderEvent: string): void {
+    for (const task of hostTasks) this.#runHostTask(task)
     for (const drop of drops) this.#disk?.drop(drop)
-    for (const write of writes) this.#disk?.begin(write)
-    if (events.length > 0) this.#line.events(events)
+    for (const write of writes) this.#disk?.startWrite(write)
+    if (events.length > 0) this.#parent.sendEvents(events)
     // The first turn has replayed the log.
     if (this.#replayedBytes > LONG_LOG_BYTES) void import('./collect.ts').then(({ collectGarbage }) => collectGarbage())
     this.#replayedBytes = 0
-    // Who hears the first answer of a new leader must not take it for a follower.
-    if (this.#statuses === 0 || events.some(({ type }) => type === lead)) this.#report()
-    if (this.#early === null) return
-    for (const question of this.#early) this.#answer(question)
-    this.#early = null
+    // Report a new leader immediately, so that the lab does not see its first reply while it still shows a follower.
+    if (this.#statusCount === 0 || events.some(({ type }) => type === leaderEvent)) this.#sendStatus()
+    if (this.#earlyRequests === null) return
+    for (const request of this.#earlyRequests) this.#answerInspect(request)
+    this.#earlyRequests = null
   }
 
-  /** Beside the turns: the machine hears of it in a later one. */
-  #do(chore: Chore): void {
+  /** Runs a host task asynchronously. The machine receives the result as a control in a later turn. */
+  #runHostTask(task: HostTask): void {
     const { dataDir, id } = this.#config
     if (dataDir === null) throw new Error('only a node with a disk has a place for files')
-    this.#chores ??= this.#openChores(dataDir, id)
-    void this.#chores.then((chores) => chores.begin(chore))
+    this.#hostTasks ??= this.#openHostTasks(dataDir, id)
+    void this.#hostTasks.then((hostTasks) => hostTasks.begin(task))
   }
 
-  /** Few nodes ever have one, and threads take time to load. */
-  async #openChores(dataDir: string, id: EndpointId): Promise<Chores> {
-    const { Chores } = await import('./tasks/chores.ts')
+  /** Loads the task runner lazily: few nodes need it, and its worker threads are slow to load. */
+  async #openHostTasks(dataDir: string, id: EndpointId): Promise<HostTaskHandler> {
+    const { HostTaskHandler: Chores } = await import('./tasks/chores.ts')
     return new Chores(dataDir, id, (done, answer) => {
       this.#core?.control({ type: 'chore-done', id: done, answer })
       this.#endpoint?.wake()
     })
   }
 
-  #report(): void {
+  #sendStatus(): void {
     if (this.#core === null || this.#halted) return
-    if (this.#statuses++ % KERNEL_DROPS_EVERY === 0) void this.#countKernelDrops()
+    if (this.#statusCount++ % KERNEL_DROPS_EVERY === 0) void this.#countKernelDrops()
     const copy = this.#watchedCopy(this.#core)
-    const told = { status: this.#core.inspect({ what: 'status' }), host: this.#hostStatus(this.#core) }
-    this.#line.status({ type: 'status', ...told, ...(copy !== null && { copy }) })
+    const report = { status: this.#core.inspect({ what: 'status' }), host: this.#hostStatus(this.#core) }
+    this.#parent.sendStatus({ type: 'status', ...report, ...(copy !== null && { copy }) })
   }
 
-  #watchedCopy(core: NodeCore): KeyCopy | null {
+  #watchedCopy(core: NodeCore): WatchedKey | null {
     const key = this.#watchedKey
-    return key === null ? null : keyCopy(key, core.inspect({ what: 'peek', key }))
+    return key === null ? null : toWatchedKey(key, core.inspect({ what: 'peek', key }))
   }
 
   async #countKernelDrops(): Promise<void> {
-    if (this.#endpoint !== null) this.#kernelDrops = (await kernelDrops(new Set([this.#endpoint.port]))) ?? 0
+    if (this.#endpoint !== null) this.#kernelDrops = (await readKernelDrops(new Set([this.#endpoint.port]))) ?? 0
   }
 
   #hostStatus(core: NodeCore): HostStatus {
@@ -244,7 +246,7 @@ export class NodeProgram {
     }
   }
 
-  /** A node that broke a rule or lost its disk says why and stops: it may not spread what it no longer knows. */
+  /** Reports the reason and exits. A node that violated an invariant or whose disk failed must not spread its state. */
   #halt(error: unknown): void {
     if (this.#halted) return
     this.#halted = true
@@ -252,16 +254,16 @@ export class NodeProgram {
     this.#endpoint?.close()
     if (this.#statusTimer !== null) clearInterval(this.#statusTimer)
     const reason = error instanceof Error ? error.message : String(error)
-    complain(`${this.#config.id} halts: ${error instanceof Error ? (error.stack ?? reason) : reason}\n`)
-    this.#line.lastWord(reason, () => process.exit(HALT_CODE))
-    setTimeout(() => process.exit(HALT_CODE), LAST_WORD_MS)
+    writeStderr(`${this.#config.id} halts: ${error instanceof Error ? (error.stack ?? reason) : reason}\n`)
+    this.#parent.sendHalt(reason, () => process.exit(HALT_CODE))
+    setTimeout(() => process.exit(HALT_CODE), HALT_TIMEOUT_MS)
   }
 }
 
-function complain(text: string): void {
+function writeStderr(text: string): void {
   try {
     writeSync(2, text)
   } catch {
-    // Nobody listens there; the last word still goes over IPC.
+    // Stderr is closed; the halt reason is still sent over IPC.
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The files of a stream in a node's data folder: its segments, and the mark beside them. The first segment has the stream's name (`log`), later
- * ones also say at which byte of the stream they begin (`log.4194304`).
+ * File names of a write-ahead log stream: its segments and its sync mark. The first segment has the stream's name (`log`); later ones add
+ * their byte offset (`log.4194304`).
  */
 import { readdirSync, statSync, truncateSync, unlinkSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,9 +8,9 @@ import type { Stream } from '../machine/contract.ts'
 
 export interface SegmentFile {
   readonly path: string
-  /** Where it begins in the stream. */
+  /** The segment's byte offset in the stream. */
   readonly offset: number
-  /** When it was found. */
+  /** The file size at the time of listing. */
   readonly size: number
 }
 
@@ -22,8 +22,8 @@ export function markPath(dataDir: string, stream: Stream): string {
   return join(dataDir, `${stream}.mark`)
 }
 
-/** The oldest first. */
-export function segmentFiles(dataDir: string, stream: Stream): SegmentFile[] {
+/** Returns the stream's segments, oldest first. */
+export function listSegmentFiles(dataDir: string, stream: Stream): SegmentFile[] {
   const offsets = readdirSync(dataDir).flatMap((name) => {
     if (name === stream) return [0]
     const [, digits] = name.startsWith(stream) ? (/^\.([1-9]\d*)$/.exec(name.slice(stream.length)) ?? []) : []
@@ -37,8 +37,11 @@ export function segmentFiles(dataDir: string, stream: Stream): SegmentFile[] {
     })
 }
 
-/** Cuts the stream off at this offset, and answers what is left. The newest goes first, so that no crash leaves a gap. The oldest stays, if empty. */
-export function cutSegments(segments: readonly SegmentFile[], length: number): readonly SegmentFile[] {
+/**
+ * Truncates the stream to this length and returns the remaining segments. Deletes the newest first, so that a crash leaves no gap. The
+ * oldest segment is kept even if empty.
+ */
+export function truncateSegments(segments: readonly SegmentFile[], length: number): readonly SegmentFile[] {
   const kept = segments.filter(({ offset }, i) => i === 0 || offset < length)
   for (const { path } of segments.slice(kept.length).reverse()) unlinkSync(path)
   return kept.map((segment) => {

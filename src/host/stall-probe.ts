@@ -1,26 +1,26 @@
-/** How long the event loop stood still: a node that does not turn looks like one that is cut off, and a run must know the difference. */
+/** Measures event-loop stalls, so that a run can tell a stalled node from a partitioned one. */
 
-/** A stall above this is worth an event. */
+/** Longer stalls are reported as events. */
 export const STALL_MS = 50
 
 export class StallProbe {
   readonly #everyMs: number
   readonly #timer: NodeJS.Timeout
   readonly #onStall: (ms: number) => void
-  #last = performance.now()
-  #longest = 0
+  #lastMs = performance.now()
+  #longestMs = 0
 
   constructor(everyMs: number, onStall: (ms: number) => void) {
     this.#everyMs = everyMs
     this.#onStall = onStall
-    this.#timer = setInterval(() => this.#look(), everyMs)
+    this.#timer = setInterval(() => this.#measure(), everyMs)
   }
 
-  /** The longest since the last call, whole milliseconds. */
+  /** Returns the longest stall since the last call, in whole milliseconds. */
   take(): number {
-    this.#look()
-    const longest = this.#longest
-    this.#longest = 0
+    this.#measure()
+    const longest = this.#longestMs
+    this.#longestMs = 0
     return Math.round(longest)
   }
 
@@ -28,11 +28,11 @@ export class StallProbe {
     clearInterval(this.#timer)
   }
 
-  #look(): void {
+  #measure(): void {
     const now = performance.now()
-    const stall = now - this.#last - this.#everyMs
-    this.#last = now
-    this.#longest = Math.max(this.#longest, stall)
+    const stall = now - this.#lastMs - this.#everyMs
+    this.#lastMs = now
+    this.#longestMs = Math.max(this.#longestMs, stall)
     if (stall > STALL_MS) this.#onStall(Math.round(stall))
   }
 }

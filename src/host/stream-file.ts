@@ -1,15 +1,15 @@
-/** One stream on a real disk: its segments, and the side file with the synced length. */
+/** One write-ahead log stream on a real disk: its segment files, and the sync mark file that holds the synced length. */
 import { closeSync, fdatasync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs'
 import { unlink } from 'node:fs/promises'
 import type { Stream } from '../machine/contract.ts'
-import { decodeMark } from '../node/log-format.ts'
+import { decodeSyncMark } from '../node/log-format.ts'
 import type { DiskWrite, StoredStream } from '../node/types.ts'
 import { crc32 } from './crc32.ts'
-import { cutSegments, markPath, type SegmentFile, segmentFiles, segmentPath } from './segment-files.ts'
-import { syncFolderNow } from './sync-folder.ts'
+import { listSegmentFiles, markPath, type SegmentFile, segmentPath, truncateSegments } from './segment-files.ts'
+import { syncFolderBlocking } from './sync-folder.ts'
 
-/** Node reads no more than 2 GiB at once, and one file may have all of a stream that was written before there were segments. */
-const MOST_READ = 1024 ** 3
+/** Node reads at most 2 GiB at once, and the unsegmented log of an earlier version can be larger. */
+const MAX_READ_BYTES = 1024 ** 3
 
 interface OpenSegment {
   readonly offset: number
@@ -18,85 +18,85 @@ interface OpenSegment {
 
 export class StreamFile {
   readonly stream: Stream
-  /** A file was not there before. */
+  /** Whether the constructor had to create a file. */
   readonly created: boolean
   readonly #dataDir: string
-  readonly #mark: number
-  /** The oldest first, without a gap. */
+  readonly #markFd: number
+  /** The segments, oldest first and without gaps. */
   #segments: readonly SegmentFile[]
   #length = 0
-  /** The last takes what comes next; those before it still have to be synced. */
+  /** The open segments. The last one receives appends; the others still need an fsync. */
   #open: readonly OpenSegment[] = []
-  /** What an earlier life had synced. */
-  #marked = 0
+  /** The length that the previous incarnation had synced. */
+  #markedLength = 0
 
   constructor(dataDir: string, stream: Stream) {
     this.stream = stream
     this.#dataDir = dataDir
     const mark = openOrCreate(markPath(dataDir, stream))
-    this.#mark = mark.fd
-    this.#segments = segmentFiles(dataDir, stream)
+    this.#markFd = mark.fd
+    this.#segments = listSegmentFiles(dataDir, stream)
     this.created = mark.created || this.#segments.length === 0
-    if (this.#segments.length === 0) this.#begin(0)
+    if (this.#segments.length === 0) this.#openSegment(0)
   }
 
-  /** What its segments take on the disk. */
+  /** Total size of the segment files. */
   get bytes(): number {
-    return this.#length - this.first
+    return this.#length - this.startOffset
   }
 
-  /** Where the stream begins: what was before is gone. */
-  get first(): number {
+  /** Offset of the oldest segment. Earlier data has been deleted. */
+  get startOffset(): number {
     return this.#segments[0]?.offset ?? 0
   }
 
-  /** Where the stream ends. */
+  /** Offset of the end of the stream. */
   get length(): number {
     return this.#length
   }
 
   read(): StoredStream {
-    const mark = readAll(this.#mark)
-    this.#marked = decodeMark(mark, crc32) ?? 0
+    const mark = readAll(this.#markFd)
+    this.#markedLength = decodeSyncMark(mark, crc32) ?? 0
     const segments = this.#segments.map(({ path, offset }) => ({ offset, bytes: readFile(path) }))
     return { segments, mark: mark.length === 0 ? null : mark }
   }
 
-  /**
-   * Makes what recovery kept truly durable before anybody acts on it: it may have been in the page cache only, written and
-   * never synced by the life before.
-   */
-  settle(keep: number, mark: Uint8Array): void {
-    this.#segments = cutSegments(this.#segments, keep)
+  /** Truncates the torn tail and fsyncs the rest before the node acts on it. Recovered records may have been in the page cache only. */
+  finishRecovery(keep: number, mark: Uint8Array): void {
+    this.#segments = truncateSegments(this.#segments, keep)
     this.#length = keep
-    const unsynced = this.#segments.filter(({ offset, size }) => size > 0 && offset + size > this.#marked)
-    for (const { path } of unsynced) syncNow(path)
-    // Names of new files may be lost with the power, and deleted ones may come back.
-    if (unsynced.length > 0 || this.first > 0) syncFolderNow(this.#dataDir)
-    this.mark(mark)
+    const unsynced = this.#segments.filter(({ offset, size }) => size > 0 && offset + size > this.#markedLength)
+    for (const { path } of unsynced) fsyncFile(path)
+    // Without an fsync of the folder, a power cut could lose new files or bring back deleted ones.
+    if (unsynced.length > 0 || this.startOffset > 0) syncFolderBlocking(this.#dataDir)
+    this.writeMark(mark)
   }
 
-  /** Into the page cache, in one go: batches are bounded. Answers whether that began a new file, whose name the folder has to keep. */
+  /**
+   * Writes a batch to the page cache synchronously, which is safe because batches are bounded. Returns true if that created a file, so that
+   * the folder needs an fsync.
+   */
   append({ segment, offset, bytes }: Pick<DiskWrite, 'segment' | 'offset' | 'bytes'>): boolean {
-    const begins = this.#open.at(-1)?.offset !== segment && this.#begin(segment)
+    const isNewFile = this.#open.at(-1)?.offset !== segment && this.#openSegment(segment)
     const fd = this.#open.at(-1)?.fd ?? -1
     writeAll(fd, bytes, offset - segment)
     this.#length = offset + bytes.length
-    return begins
+    return isNewFile
   }
 
-  /** In the thread pool, so that a slow disk delays no heartbeat. */
+  /** Runs fdatasync in the thread pool, so that a slow disk delays no heartbeat. */
   async sync(): Promise<void> {
     const open = this.#open
-    for (const { fd } of open) await syncSoon(fd)
-    // Those that were followed by another one before this sync are complete.
+    for (const { fd } of open) await fsyncAsync(fd)
+    // Segments that had a successor before this fsync are complete, and can be closed.
     const complete = open.slice(0, -1)
     this.#open = this.#open.filter((segment) => !complete.includes(segment))
     for (const { fd } of complete) closeSync(fd)
   }
 
-  mark(mark: Uint8Array): void {
-    writeAll(this.#mark, mark, 0)
+  writeMark(mark: Uint8Array): void {
+    writeAll(this.#markFd, mark, 0)
   }
 
   async dropOldest(): Promise<void> {
@@ -105,8 +105,8 @@ export class StreamFile {
     this.#segments = this.#segments.slice(1)
   }
 
-  /** Opens the segment that takes what comes next. */
-  #begin(offset: number): boolean {
+  /** Opens the segment for the next appends. Returns true if the file is new. */
+  #openSegment(offset: number): boolean {
     const path = segmentPath(this.#dataDir, this.stream, offset)
     const { fd, created } = openOrCreate(path)
     this.#open = [...this.#open, { offset, fd }]
@@ -137,14 +137,14 @@ function readAll(fd: number): Uint8Array {
   const bytes = new Uint8Array(fstatSync(fd).size)
   let at = 0
   while (at < bytes.length) {
-    const count = readSync(fd, bytes, at, Math.min(MOST_READ, bytes.length - at), at)
+    const count = readSync(fd, bytes, at, Math.min(MAX_READ_BYTES, bytes.length - at), at)
     if (count === 0) break
     at += count
   }
   return bytes.subarray(0, at)
 }
 
-function syncNow(path: string): void {
+function fsyncFile(path: string): void {
   const fd = openSync(path, 'r+')
   try {
     fdatasyncSync(fd)
@@ -153,7 +153,7 @@ function syncNow(path: string): void {
   }
 }
 
-function syncSoon(fd: number): Promise<void> {
+function fsyncAsync(fd: number): Promise<void> {
   return new Promise((resolve, reject) => fdatasync(fd, (error) => (error === null ? resolve() : reject(error))))
 }
 

@@ -1,31 +1,31 @@
-/** Makes the names in a folder as durable as the files behind them. */
+/** Fsyncs a folder, which makes the creation and deletion of its files durable. */
 import { closeSync, fsync, fsyncSync, openSync } from 'node:fs'
 
-/** What systems say that cannot sync a folder at all, as some network shares and folders of a virtual machine's host. */
-const NEVER = ['EINVAL', 'EBADF', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EISDIR']
+/** Error codes of file systems that cannot fsync a folder, such as some network shares and shared folders of virtual machines. */
+const UNSUPPORTED_CODES = ['EINVAL', 'EBADF', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EISDIR']
 
-/** Rejects when the disk failed, not where folders are never synced. */
+/** Rejects on a disk error, but not if the file system does not support the call. */
 export async function syncFolder(path: string): Promise<void> {
   const fd = openSync(path, 'r')
   try {
-    await new Promise<void>((resolve, reject) => fsync(fd, (error) => (error === null || isNever(error) ? resolve() : reject(error))))
+    await new Promise<void>((resolve, reject) => fsync(fd, (error) => (error === null || isUnsupported(error) ? resolve() : reject(error))))
   } finally {
     closeSync(fd)
   }
 }
 
-/** The same, at once. */
-export function syncFolderNow(path: string): void {
+/** The blocking version of `syncFolder`. */
+export function syncFolderBlocking(path: string): void {
   const fd = openSync(path, 'r')
   try {
     fsyncSync(fd)
   } catch (error) {
-    if (!(error instanceof Error && isNever(error))) throw error
+    if (!(error instanceof Error && isUnsupported(error))) throw error
   } finally {
     closeSync(fd)
   }
 }
 
-function isNever(error: NodeJS.ErrnoException): boolean {
-  return NEVER.includes(error.code ?? '')
+function isUnsupported(error: NodeJS.ErrnoException): boolean {
+  return UNSUPPORTED_CODES.includes(error.code ?? '')
 }

@@ -1,15 +1,15 @@
-/** A file that is replaced at once: whoever reads it meanwhile, or after the writer was killed, finds the old text or the new one. */
+/** Replaces a file atomically: a reader sees the old or the new content, even if the writer is killed. */
 import { randomBytes } from 'node:crypto'
 import { renameSync, rmSync, writeFileSync } from 'node:fs'
 
-export function replaceFile(file: string, text: string, mode = 0o666): void {
-  // Drawn, not the process number: containers that share the folder count their processes alike.
-  const beside = `${file}.${randomBytes(4).toString('hex')}.part`
+export function writeFileAtomically(file: string, text: string, mode = 0o666): void {
+  // Use a random suffix, not the pid: containers that share the folder can have equal pids.
+  const temporary = `${file}.${randomBytes(4).toString('hex')}.part`
   try {
-    writeFileSync(beside, text, { mode })
-    renameSync(beside, file)
+    writeFileSync(temporary, text, { mode })
+    renameSync(temporary, file)
   } catch (error) {
-    remove(beside)
+    remove(temporary)
     throw error
   }
 }
@@ -18,6 +18,6 @@ function remove(file: string): void {
   try {
     rmSync(file, { force: true })
   } catch {
-    // Where nothing can be written, nothing was.
+    // If the folder is not writable, no temporary file was created.
   }
 }

@@ -1,11 +1,11 @@
-/** Which commands hurt and which undo: what `expect faults` counts and what the event stream tells. */
+/** Classifies commands as injecting or undoing a fault, for `expect faults` and the event stream. */
 import type { FaultEvent } from '../history/types.ts'
-import type { CommandBody, LinkBend, ParsedCommand } from './language/ast.ts'
+import type { CommandBody, LinkImpairmentChange, ParsedCommand } from './language/ast.ts'
 
 export type FaultChange = 'fault' | 'undone'
 
-/** Null for commands that leave the cluster as it is. */
-export function faultChange(command: CommandBody): FaultChange | null {
+/** Returns null for a command that neither injects nor undoes a fault. */
+export function classifyFaultChange(command: CommandBody): FaultChange | null {
   switch (command.name) {
     case 'kill':
     case 'sleep':
@@ -26,20 +26,20 @@ export function faultChange(command: CommandBody): FaultChange | null {
     case 'disk':
       return command.change.kind === 'ok' ? 'undone' : 'fault'
     case 'link':
-      return command.change.kind === 'clear' || isStraight(command.change.bend) ? 'undone' : 'fault'
+      return command.change.kind === 'clear' || clearsImpairment(command.change.bend) ? 'undone' : 'fault'
     default:
       return null
   }
 }
 
-/** The command with the nodes that it came to, as the history has it: `kill leader` was `kill n3`. */
-export function faultWords(command: ParsedCommand, told: readonly FaultEvent[]): string {
-  // Of these the history tells the kind only, and people the amount.
+/** Returns the command with its node sets resolved, as the history recorded it: `kill leader` becomes `kill n3`. */
+export function resolvedFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
+  // For these commands the history omits the amount, so use the typed text.
   if (command.name === 'clock' || command.name === 'disk' || command.name === 'link') return command.text
-  return told.findLast(({ text }) => text.startsWith(command.name))?.text ?? command.text
+  return recorded.findLast(({ text }) => text.startsWith(command.name))?.text ?? command.text
 }
 
-/** `loss=0% delay=0ms` takes back what an earlier `link` gave. */
-function isStraight(bend: LinkBend): boolean {
-  return Object.values(bend).every((amount) => amount === 0 || amount === 'uniform')
+/** An all-zero impairment such as `loss=0% delay=0ms` undoes an earlier `link`. */
+function clearsImpairment(impairment: LinkImpairmentChange): boolean {
+  return Object.values(impairment).every((amount) => amount === 0 || amount === 'uniform')
 }

@@ -1,107 +1,107 @@
 /**
- * The lab: one command language over one running cluster. The prompt, a pipe, a lab file and a TypeScript test all call `do`.
+ * The `Lab` class: executes the command language against one running cluster. The prompt, piped input, lab files and TypeScript tests all
+ * go through it.
  */
 import { performance } from 'node:perf_hooks'
 import { checkers } from '../check/registry.ts'
 import type { Verdict } from '../check/types.ts'
 import { nodeIds } from '../machine/ids.ts'
-import { leadWordsOf } from '../modes/lead-words.ts'
+import { leaderLabelsOf } from '../modes/lead-words.ts'
 import { modes } from '../modes/registry.ts'
 import { emptyScene, type Scene } from '../stream/scene.ts'
-import { answerTo, type Done, Refusal, refused, unknown } from './answer.ts'
-import { type Dashboard, openDashboard } from './attach/dashboard.ts'
-import { executeBody } from './execute/dispatch.ts'
-import { faultChange, faultWords } from './faults.ts'
-import { AlwaysWatch, type Judgement } from './judge/always.ts'
-import { type Judged, judgedUntilNow } from './judge/checked.ts'
+import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './answer.ts'
+import { type DashboardEndpoint, openDashboardEndpoint } from './attach/dashboard.ts'
+import { dispatchCommand } from './execute/dispatch.ts'
+import { classifyFaultChange, resolvedFaultText } from './faults.ts'
+import { AlwaysMonitor, type AlwaysResult } from './judge/always.ts'
+import { type VerdictCoverage, verdictCoverageOf } from './judge/checked.ts'
 import { newestKeys } from './judge/counts.ts'
 import { runCheck } from './judge/verdicts.ts'
 import type { ParsedCommand } from './language/ast.ts'
 import { complete } from './language/complete.ts'
 import type { LanguageContext } from './language/context.ts'
-import { describeProblem, problemWords } from './language/errors.ts'
-import { parseLine, wrongSoFar } from './language/parse.ts'
-import type { Session as SavedSession } from './language/save.ts'
-import { innermost, leftToHappen, wordOf } from './language/which-command.ts'
-import { Leash } from './leash.ts'
-import { OneAtATime } from './one-at-a-time.ts'
+import { describeProblem, describeProblemWithoutColumn } from './language/errors.ts'
+import { errorInPartialLine, parseLine } from './language/parse.ts'
+import type { SessionToSave as SavedSession } from './language/save.ts'
+import { innermostCommand, mayStillHappenSuffix, typedNameOf } from './language/which-command.ts'
+import { LinkedAbortSignal } from './leash.ts'
+import { AsyncMutex } from './one-at-a-time.ts'
 import { lessonNames } from './play/lessons.ts'
-import { resumeLine } from './resume/resume-line.ts'
-import { Closers } from './run/closers.ts'
+import { resumeCommandLine } from './resume/resume-line.ts'
+import { CleanupStack } from './run/closers.ts'
 import { Run } from './run/run.ts'
 import { FIRST_CLIENT, type RunOptions } from './run-options.ts'
-import { keysIn, valueKeyOf } from './samples/keys.ts'
-import type { Author, Scope } from './scope.ts'
+import { accessedKeyOf, keysMentionedIn } from './samples/keys.ts'
+import type { CommandAuthor, CommandScope } from './scope.ts'
 import { Session } from './session.ts'
 import { endSession } from './suites/kept-results.ts'
 import type { Answer, LabEvent } from './types.ts'
 import { UsageError } from './usage-error.ts'
 
-/** More run folders are not kept anyway. */
-const MOST_EARLIER = 20
-/** Keys offered for completion come from this many last events. */
-const KEYS_FROM = 500
+/** Older run folders are pruned anyway. */
+const MAX_EARLIER_FOLDERS = 20
+/** Number of recent history events that supply keys for tab completion. */
+const COMPLETION_KEY_EVENTS = 500
 
-/** On whose behalf a command is given. */
-export interface Order {
+export interface ExecuteOptions {
   readonly signal?: AbortSignal
-  readonly author?: Author
-  /** A lab file gives it in the person's name; nobody typed it. Its events say so too. */
+  readonly author?: CommandAuthor
+  /** Whether the command comes from a lab file instead of being typed. Its events carry the flag too. */
   readonly scripted?: boolean
 }
 
 export class Lab {
   readonly session: Session
-  readonly always: AlwaysWatch
-  /** Run folders of the clusters that a `reset` replaced, the newest last; those before are gone. */
+  readonly always: AlwaysMonitor
+  /** Run folders of the most recent clusters that `reset` replaced, newest last. */
   readonly earlier: string[] = []
   #run: Run
   readonly #stopping = new AbortController()
   readonly #listeners = new Set<(event: LabEvent) => void>()
-  #unlisten: () => void = () => {}
-  /** Whose events the listeners hear: none between two clusters. */
-  #heard: Run | null = null
+  #unsubscribe: () => void = () => {}
+  /** The run whose events are forwarded to the listeners; null during a reset. */
+  #subscribedRun: Run | null = null
   #closing: Promise<void> | null = null
-  readonly #resets = new OneAtATime()
-  /** Shown between two clusters. */
-  #next: Scene | null = null
+  readonly #resets = new AsyncMutex()
+  /** The empty scene that is shown during a reset. */
+  #placeholderScene: Scene | null = null
 
-  /** Set while an exercise is played: what `save` writes then, the student's solution in the handout. */
+  /** Set during an exercise: returns the handout with the student's solution, which `save` then writes. */
   handout: (() => string) | null = null
 
-  #dashboard: Dashboard | null = null
+  #dashboard: DashboardEndpoint | null = null
 
   static async open(options: RunOptions, startedAt?: bigint): Promise<Lab> {
     const lab = new Lab(await Run.open(options, startedAt))
-    if (options.goesOnFrom !== undefined) void lab.#resets.take(() => lab.run.goOn())
-    if (options.attach !== false) lab.#dashboard = await openDashboard(lab)
+    if (options.resumeFrom !== undefined) void lab.#resets.runExclusive(() => lab.run.resume())
+    if (options.attach !== false) lab.#dashboard = await openDashboardEndpoint(lab)
     return lab
   }
 
   private constructor(run: Run) {
     this.#run = run
     this.session = new Session(run.options.patience)
-    this.always = new AlwaysWatch(() => this.#scope(this.#stopping.signal, 'lab'))
-    this.#listenTo(run)
+    this.always = new AlwaysMonitor(() => this.#scope(this.#stopping.signal, 'lab'))
+    this.#subscribeTo(run)
   }
 
   get run(): Run {
     return this.#run
   }
 
-  /** How others can watch it; null where nobody is to. */
-  get dashboard(): Dashboard | null {
+  /** The endpoint for `splitbrain top`; null if attaching is disabled. */
+  get dashboard(): DashboardEndpoint | null {
     return this.#dashboard
   }
 
-  /** What the checks said last, and how much they have not seen. */
-  get judged(): readonly Judged[] {
-    return judgedUntilNow(this.#run.checked, this.#run.history.events())
+  /** The latest verdict of each check, with the number of operations that it does not cover. */
+  get judged(): readonly VerdictCoverage[] {
+    return verdictCoverageOf(this.#run.checked, this.#run.history.events())
   }
 
-  /** On the clock of the scene. */
+  /** The current time on the scene's clock. */
   nowNs(): number {
-    return this.#next === null ? this.#run.clock.nowNs() : 0
+    return this.#placeholderScene === null ? this.#run.clock.nowNs() : 0
   }
 
   /** Aborted when the lab closes. */
@@ -123,33 +123,33 @@ export class Lab {
     }
   }
 
-  /** Any line of the language. Rejects with UsageError on bad grammar, or when the lab itself broke. */
-  async do(line: string, order: Order = {}): Promise<Answer> {
-    // What it means depends on the mode, which a reset may change.
-    return this.#afterResets(() => this.#execute(this.parse(line), order), order)
+  /** Parses and executes one line. Rejects with UsageError on a syntax error, and also rejects if the lab itself has failed. */
+  async do(line: string, executeOptions: ExecuteOptions = {}): Promise<Answer> {
+    // Parse after any pending reset, because a reset may change the mode and so the grammar.
+    return this.#afterResets(() => this.#execute(this.parse(line), executeOptions), executeOptions)
   }
 
   parse(line: string): ParsedCommand {
     const parsed = parseLine(line, this.language)
-    if (!parsed.ok) throw new UsageError(describeProblem(parsed.error), problemWords(parsed.error))
+    if (!parsed.ok) throw new UsageError(describeProblem(parsed.error), describeProblemWithoutColumn(parsed.error))
     return parsed.command
   }
 
-  /** A whole command: told in the events, kept in the transcript, given up when `signal` aborts or the lab closes. */
-  async execute(command: ParsedCommand, order: Order = {}): Promise<Answer> {
-    return this.#afterResets(() => this.#execute(command, order), order)
+  /** Executes a command, emits its events and records it in the transcript. Stops waiting when `signal` aborts or the lab closes. */
+  async execute(command: ParsedCommand, executeOptions: ExecuteOptions = {}): Promise<Answer> {
+    return this.#afterResets(() => this.#execute(command, executeOptions), executeOptions)
   }
 
   /**
-   * What a person says while the cluster is replaced is meant for the new one. What chaos and the lab itself say belongs to the old one, whose end
-   * may wait for it.
+   * User commands issued during a reset wait for the new cluster. Commands from chaos or the lab run at once, because closing the old
+   * cluster may wait for them.
    */
-  async #afterResets(work: () => Promise<Answer>, { signal, author = 'person' }: Order): Promise<Answer> {
+  async #afterResets(work: () => Promise<Answer>, { signal, author = 'person' }: ExecuteOptions): Promise<Answer> {
     if (author !== 'person') return work()
-    return (await this.#resets.between(work, signal)) ?? { ...refused('given up before the new cluster was there'), ms: 0 }
+    return (await this.#resets.runWhenIdle(work, signal)) ?? { ...refused('given up before the new cluster was there'), ms: 0 }
   }
 
-  async #execute(command: ParsedCommand, { signal, author = 'person', scripted = false }: Order): Promise<Answer> {
+  async #execute(command: ParsedCommand, { signal, author = 'person', scripted = false }: ExecuteOptions): Promise<Answer> {
     if (command.name === 'nothing') return { status: 'ok', ms: 0 }
     if (this.#closing !== null) return { ...refused('the lab is closed'), ms: 0 }
     const { run } = this
@@ -158,48 +158,48 @@ export class Lab {
     if (author === 'person') this.session.transcript.push(line)
     const by = scripted ? { author, scripted } : { author }
     run.events.emit('command', command.text, { ...by, time: line.startNs })
-    run.picture.mention(keysIn(command))
-    const key = valueKeyOf(command)
-    if (key !== null) run.picture.use(key)
-    const leash = new Leash(this.#stopping.signal, signal)
+    run.picture.noteMentionedKeys(keysMentionedIn(command))
+    const key = accessedKeyOf(command)
+    if (key !== null) run.picture.noteAccessedKey(key)
+    const linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal)
     try {
-      const work = this.#pending(command, this.perform(command, leash.signal, author), author)
-      const done = await Promise.race([work, leash.pulled.then(() => interrupted(command))])
+      const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, author), author)
+      const done = await Promise.race([work, linkedSignal.whenAborted.then(() => interrupted(command))])
       const answer: Answer = { ...done, ms: performance.now() - startedMs }
       line.endNs = run.clock.nowNs()
       line.answer = answer
-      this.#tellAnswer(run, { command: command.text, answer, ...by, sinceNs: line.startNs })
+      this.#emitAnswer(run, { command: command.text, answer, ...by, sinceNs: line.startNs })
       return answer
     } finally {
-      leash.release()
+      linkedSignal.release()
     }
   }
 
-  /** Who watches the lab hears it also when a reset took the cluster away meanwhile, and its stream with it. */
-  #tellAnswer(run: Run, fields: Readonly<Record<string, unknown>>): void {
+  /** Delivers the answer to the listeners even if a reset has closed the command's event stream in the meantime. */
+  #emitAnswer(run: Run, fields: Readonly<Record<string, unknown>>): void {
     run.events.emit('answer', undefined, fields)
-    if (run === this.#heard) return
+    if (run === this.#subscribedRun) return
     for (const listener of this.#listeners) listener({ time: run.clock.nowNs(), type: 'answer', ...fields })
   }
 
-  /** What a command does, whether it stands alone or inside `at` or `every`. */
-  async perform(command: ParsedCommand, signal: AbortSignal, author: Author): Promise<Done> {
+  /** Runs a command's effect. Shared by top-level commands and those nested in `at`, `after` or `every`. */
+  async perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor): Promise<CommandOutcome> {
     const { run } = this
     if (run.failure !== null) return refused(`the lab broke: ${run.failure.message}`)
-    if (author === 'person') this.session.noteUsed(wordOf(command))
+    if (author === 'person') this.session.noteUsed(typedNameOf(command))
     const faults = run.history.recorder.faults().length
-    const done = await executeBody(this, this.#scope(signal, author), command).catch(answerTo)
-    const change = done.status === 'ok' ? faultChange(command) : null
-    const told = run.history.recorder.faults().slice(faults)
+    const done = await dispatchCommand(this, this.#scope(signal, author), command).catch(outcomeOfError)
+    const change = done.status === 'ok' ? classifyFaultChange(command) : null
+    const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
       const text = author === 'person' ? undefined : `${author}: ${done.text ?? command.text}`
-      run.events.emit(change, text, { command: faultWords(command, told) })
+      run.events.emit(change, text, { command: resolvedFaultText(command, newFaults) })
     }
     return done
   }
 
-  /** Types one line in the lab's own name and says what came of it. Never rejects. */
-  async typeAs(author: Author, line: string): Promise<{ readonly ok: boolean; readonly text: string }> {
+  /** Executes one line on behalf of chaos or the lab itself. Never rejects. */
+  async typeAs(author: CommandAuthor, line: string): Promise<{ readonly ok: boolean; readonly text: string }> {
     try {
       const answer = await this.execute(this.parse(line), { author })
       return { ok: answer.status === 'ok', text: answer.text ?? answer.status }
@@ -210,7 +210,7 @@ export class Lab {
     }
   }
 
-  /** `lab.expect('degraded within 2s')`: the answer of `expect`, for callers who throw on failure. */
+  /** Runs `expect` with the given text, as in `lab.expect('degraded within 2s')`, and returns its answer. */
   expect(text: string): Promise<Answer> {
     return this.do(`expect ${text}`)
   }
@@ -220,7 +220,7 @@ export class Lab {
     return runCheck(this.#run, name)
   }
 
-  /** Answers how to stop listening. */
+  /** Returns a function that unsubscribes the listener. */
   on(_name: 'event', listener: (event: LabEvent) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
@@ -230,7 +230,7 @@ export class Lab {
     return complete(line, cursor, this.language, {
       nodes: this.#run.cluster.ids,
       helpers: this.#run.cluster.helperIds,
-      keys: newestKeys(this.#run.history.events(), KEYS_FROM).sort(),
+      keys: newestKeys(this.#run.history.events(), COMPLETION_KEY_EVENTS).sort(),
       clients: this.#run.clientIds,
       variables: [...this.session.variables.keys()],
       events: this.#run.picture.book.newestNames(),
@@ -239,72 +239,72 @@ export class Lab {
   }
 
   wrongSoFar(line: string, cursor: number): string | null {
-    return wrongSoFar(line, cursor, this.language)
+    return errorInPartialLine(line, cursor, this.language)
   }
 
-  /** The picture now, as whoever reads the events has it. */
+  /** The current scene, as reduced from the event stream. */
   get scene(): Scene {
-    return this.#next ?? this.#run.picture.scene
+    return this.#placeholderScene ?? this.#run.picture.scene
   }
 
-  /** What would open the same lab again, its seed included. */
+  /** The mode, size, seed and settings needed to open the same lab again. */
   get setup(): Pick<SavedSession, 'mode' | 'nodes' | 'seed' | 'settings'> {
     const { mode, nodes, seed, given } = this.#run.options
     const settings = given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name))
     return { mode: mode.name, nodes, seed: String(seed), settings }
   }
 
-  /** Empty where `setup` says all. */
+  /** The `--resume` command line that reproduces this lab; empty if the run was not resumed. */
   get again(): string {
-    return resumeLine(this.#run.options)
+    return resumeCommandLine(this.#run.options)
   }
 
-  /** Resolves when commands may begin: what an earlier run left is looked at before. */
+  /** Resolves when commands may start. A resumed run first reads the data that the earlier run left. */
   ready(): Promise<void> {
-    return this.#resets.ended()
+    return this.#resets.drained()
   }
 
-  /** The cluster is being replaced: there is nothing that could be judged. */
+  /** Whether the cluster is being replaced, in which case no check can run. */
   get resetting(): boolean {
     return this.#resets.busy
   }
 
   /**
-   * A fresh cluster and a fresh history under these options, asked for when it is its turn: a reset before it may change what they build on. If it
-   * cannot be opened, the lab closes. `names`: whether what was measured and armed before stays.
+   * Replaces the cluster and its history. `options` is evaluated when this reset starts, since an earlier reset may change its inputs.
+   * `names` says whether numeric variables and `always` rules are kept. If the new cluster fails to open, the lab closes.
    */
   reset(options: () => RunOptions, names: 'kept' | 'forgotten' = 'kept'): Promise<void> {
-    return this.#resets.take(() => this.#reset(options(), names))
+    return this.#resets.runExclusive(() => this.#reset(options(), names))
   }
 
   async #reset(options: RunOptions, names: 'kept' | 'forgotten'): Promise<void> {
     this.#refuseClosed()
     if (names === 'forgotten') this.always.disarm()
-    await this.always.over(async () => {
-      this.#unlisten()
-      this.#heard = null
+    await this.always.acrossReset(async () => {
+      this.#unsubscribe()
+      this.#subscribedRun = null
       const { mode, nodes } = options
-      this.#next = emptyScene(mode.name, nodeIds(nodes), mode.banner)
+      this.#placeholderScene = emptyScene(mode.name, nodeIds(nodes), mode.banner)
       try {
         const { folder } = this
         await endSession(this.#run, this.always.brokenIn(this.#run))
         this.#run = await this.#openNext(options)
         this.earlier.push(folder)
-        if (this.earlier.length > MOST_EARLIER) this.earlier.shift()
+        if (this.earlier.length > MAX_EARLIER_FOLDERS) this.earlier.shift()
       } catch (error) {
-        // What is thrown says why; whoever closes the lab hears whether that failed too.
+        // The original error is rethrown; a failure to close is reported to later callers of `close`.
         this.close().catch(() => {})
         throw error
       } finally {
-        this.#next = null
+        this.#placeholderScene = null
       }
       if (names === 'kept') this.session.forgetRun()
       else this.session.forgetAll()
-      this.#listenTo(this.#run)
+      this.#subscribeTo(this.#run)
     })
   }
 
-  /** Whoever closes the lab meanwhile must not leave a cluster behind. */
+  /** If the lab was closed while the new cluster started, close that cluster too. */
   async #openNext(options: RunOptions): Promise<Run> {
     const run = await Run.open(options)
     if (this.#closing !== null) await run.close()
@@ -316,18 +316,18 @@ export class Lab {
     if (this.#closing !== null) throw new Refusal('the lab is closed')
   }
 
-  /** Judges the armed rules that wait for the end, then stops everything. */
+  /** Judges the remaining `always` rules, then stops everything. */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
   }
 
   async #close(): Promise<void> {
-    await this.#resets.ended()
-    // A lab that broke while it was reset has kept its result as far as it could.
+    await this.#resets.drained()
+    // If a reset failed, the old run has already ended and written its result.
     const ended = this.#run.ending.aborted
-    let judged: readonly Judgement[] = []
-    const closers = new Closers()
+    let judged: readonly AlwaysResult[] = []
+    const closers = new CleanupStack()
     closers.push(
       () => this.#dashboard?.close(),
       () => (ended ? this.#run.close() : endSession(this.#run, judged)),
@@ -342,13 +342,13 @@ export class Lab {
     await closers.close()
   }
 
-  #scope(signal: AbortSignal, author: Author): Scope {
+  #scope(signal: AbortSignal, author: CommandAuthor): CommandScope {
     return { run: this.#run, session: this.session, signal, author }
   }
 
-  /** What `await` waits for. An `await`, also one inside `at`, must not wait for itself. */
-  #pending(command: ParsedCommand, work: Promise<Done>, author: Author): Promise<Done> {
-    const inner = innermost(command)
+  /** Registers a command for `await`. An `await`, even one nested in `at`, must not wait for itself. */
+  #trackPending(command: ParsedCommand, work: Promise<CommandOutcome>, author: CommandAuthor): Promise<CommandOutcome> {
+    const inner = innermostCommand(command)
     if (author !== 'person' || inner.name === 'await') return work
     const pending = { client: clientOf(inner), work }
     this.session.pending.add(pending)
@@ -357,23 +357,23 @@ export class Lab {
     return work
   }
 
-  /** What a run said before anybody listened counts too: its first election is over early. */
-  #listenTo(run: Run): void {
-    const { event: elected } = leadWordsOf(run.mode)
-    for (const event of run.events.recent()) this.session.hear(event, elected)
-    this.#heard = run
-    this.#unlisten = run.events.listen((event) => {
-      this.session.hear(event, elected)
+  /** Replays the run's earlier events first, because the initial election may finish before the subscription. */
+  #subscribeTo(run: Run): void {
+    const { event: elected } = leaderLabelsOf(run.mode)
+    for (const event of run.events.recent()) this.session.onEvent(event, elected)
+    this.#subscribedRun = run
+    this.#unsubscribe = run.events.listen((event) => {
+      this.session.onEvent(event, elected)
       for (const listener of this.#listeners) listener(event)
     })
   }
 }
 
-function interrupted({ text }: ParsedCommand): Done {
-  return unknown('interrupted', `nobody waits for it any more${leftToHappen(text)}`)
+function interrupted({ text }: ParsedCommand): CommandOutcome {
+  return unknown('interrupted', `nobody waits for it any more${mayStillHappenSuffix(text)}`)
 }
 
-/** Data commands have a client; null for all others. */
+/** Returns the client of a data command, or null for any other command. */
 function clientOf(command: ParsedCommand): string | null {
   if (!('options' in command) || command.name === 'mode-command') return null
   return command.options.as ?? FIRST_CLIENT

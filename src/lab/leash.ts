@@ -1,21 +1,21 @@
 import { setMaxListeners } from 'node:events'
 
 /**
- * A signal that follows others until it is let go. A lab's own signal outlives thousands of commands and must not keep a
- * listener of each, which `AbortSignal.any` would leave behind.
+ * An abort signal that follows its parents until `release` is called. `AbortSignal.any` would leave a listener on a long-lived parent for
+ * each of thousands of commands.
  */
-export class Leash {
+export class LinkedAbortSignal {
   readonly #controller = new AbortController()
   readonly #parents: readonly AbortSignal[]
-  readonly #pull = (): void => this.#controller.abort()
+  readonly #abort = (): void => this.#controller.abort()
 
   constructor(...parents: readonly (AbortSignal | undefined)[]) {
     this.#parents = parents.filter((parent) => parent !== undefined)
     for (const parent of this.#parents) {
-      // Each lets go again, so however many follow it at once, it is no leak that Node should warn of.
+      // `release` removes every listener again, so disable Node's leak warning.
       setMaxListeners(0, parent)
-      if (parent.aborted) this.#pull()
-      else parent.addEventListener('abort', this.#pull, { once: true })
+      if (parent.aborted) this.#abort()
+      else parent.addEventListener('abort', this.#abort, { once: true })
     }
   }
 
@@ -24,7 +24,7 @@ export class Leash {
   }
 
   /** Resolves when one of the parents aborts. */
-  get pulled(): Promise<void> {
+  get whenAborted(): Promise<void> {
     const { signal } = this
     return new Promise((resolve) => {
       if (signal.aborted) resolve()
@@ -33,6 +33,6 @@ export class Leash {
   }
 
   release(): void {
-    for (const parent of this.#parents) parent.removeEventListener('abort', this.#pull)
+    for (const parent of this.#parents) parent.removeEventListener('abort', this.#abort)
   }
 }

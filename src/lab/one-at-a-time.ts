@@ -1,34 +1,34 @@
-/** Work of which no two may overlap: each begins when all that was asked for before it has ended, however it ended. */
-import { Leash } from './leash.ts'
+/** A FIFO mutex for async work: each task starts after all earlier ones have settled. */
+import { LinkedAbortSignal } from './leash.ts'
 
-export class OneAtATime {
+export class AsyncMutex {
   #last: Promise<unknown> | null = null
 
   get busy(): boolean {
     return this.#last !== null
   }
 
-  take<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.ended().then(work)
-    const over = (): void => {
-      if (this.#last === mine) this.#last = null
+  runExclusive<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.drained().then(work)
+    const onSettled = (): void => {
+      if (this.#last === result) this.#last = null
     }
-    this.#last = mine
-    mine.then(over, over)
-    return mine
+    this.#last = result
+    result.then(onSettled, onSettled)
+    return result
   }
 
-  /** Other work, which begins while none of this is under way. Null when `signal` was aborted before it could. */
-  async between<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T | null> {
-    const leash = new Leash(signal)
-    // Whoever waited longer may have taken the next turn meanwhile.
-    while (this.busy && !leash.signal.aborted) await Promise.race([this.ended(), leash.pulled])
-    leash.release()
+  /** Starts `work` once the mutex is free, without acquiring it. Returns null if `signal` aborts first. */
+  async runWhenIdle<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T | null> {
+    const linkedSignal = new LinkedAbortSignal(signal)
+    // Loop, because an earlier waiter may have acquired the mutex in the meantime.
+    while (this.busy && !linkedSignal.signal.aborted) await Promise.race([this.drained(), linkedSignal.whenAborted])
+    linkedSignal.release()
     return this.busy ? null : work()
   }
 
-  /** Resolves when everything that was asked for until now has ended. */
-  async ended(): Promise<void> {
+  /** Resolves when all tasks queued so far have settled. */
+  async drained(): Promise<void> {
     await this.#last?.catch(() => {})
   }
 }

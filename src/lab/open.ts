@@ -1,49 +1,49 @@
-/** From what a person asked for (mode, nodes, seed, settings as typed) to a running lab. */
+/** Opens a lab from a user's request: mode, node count, seed and unparsed settings. */
 import type { StopSignal } from '../api-types.ts'
 import type { Mode } from '../modes/mode.ts'
 import { findMode, modes } from '../modes/registry.ts'
 import { Lab } from './lab.ts'
 import type { SettingChange } from './language/ast.ts'
-import { nearest } from './language/nearest.ts'
-import { optionsFrom } from './options-from.ts'
-import { type RecordedRun, recordedRun } from './resume/recorded-run.ts'
-import { settingsToGoOn } from './resume/settings.ts'
+import { nearestWord } from './language/nearest.ts'
+import { optionsFromSettings } from './options-from.ts'
+import { loadRecordedRun, type RecordedRun } from './resume/recorded-run.ts'
+import { settingsForResume } from './resume/settings.ts'
 import type { RunOptions } from './run-options.ts'
 import { UsageError } from './usage-error.ts'
 
 export interface LabRequest {
   readonly mode?: string
   readonly nodes?: number
-  /** A run whose cluster goes on with what it left, as `report` takes it: `latest`, a name, a folder. Then nothing else need be said. */
+  /** An earlier run to resume: `latest`, a run name or a folder. It supplies the defaults for the other fields. */
   readonly resume?: string
-  /** Any number from 0; a new one if left out. */
+  /** A non-negative integer; random by default. */
   readonly seed?: number
   /** Settings as typed: `{ preset: 'fast', 'pre-vote': 'off', sync: 'never', bug: 'double-vote' }`. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Where `.splitbrain/` is made; the working directory if left out. */
+  /** The directory in which `.splitbrain/` is created. Defaults to the working directory. */
   readonly baseDir?: string
-  /** Multiplies operation and `within` timeouts; 1 if left out. */
+  /** A factor on operation and `within` timeouts. Defaults to 1. */
   readonly patience?: number
-  /** Whether `splitbrain top` may attach; it may if left out. */
+  /** Whether `splitbrain top` may attach. Defaults to true. */
   readonly attach?: boolean
   readonly signal?: StopSignal
 }
 
-/** Rejects with UsageError for settings that do not exist or do not parse, EnvironmentFailure when the machine refuses. */
+/** Rejects with UsageError for unknown or invalid settings, and with EnvironmentFailure if the host cannot run the cluster. */
 export async function openLabFor(request: LabRequest): Promise<Lab> {
   const { signal } = request
   const { resume, baseDir = process.cwd() } = request
-  const lab = await Lab.open(runOptions(request, resume === undefined ? undefined : await recordedRun(baseDir, resume)))
+  const lab = await Lab.open(runOptionsOf(request, resume === undefined ? undefined : await loadRecordedRun(baseDir, resume)))
   const close = (): void => void lab.close()
-  // The signal may outlive many labs, so none leaves a listener behind.
+  // The signal may outlive many labs, so remove the listener when this one closes.
   lab.stopped.addEventListener('abort', () => signal?.removeEventListener('abort', close), { once: true })
   signal?.addEventListener('abort', close, { once: true })
   if (signal?.aborted === true) close()
   return lab
 }
 
-export function runOptions(request: LabRequest, goesOnFrom?: RecordedRun): RunOptions {
-  const mode = modeNamed(request.mode ?? goesOnFrom?.mode ?? 'raft')
+export function runOptionsOf(request: LabRequest, goesOnFrom?: RecordedRun): RunOptions {
+  const mode = findModeOrThrow(request.mode ?? goesOnFrom?.mode ?? 'raft')
   if (goesOnFrom !== undefined && mode.name !== goesOnFrom.mode) {
     throw new UsageError(`${goesOnFrom.name} is a cluster of ${goesOnFrom.mode}, which cannot go on as ${mode.name}: leave the mode out`)
   }
@@ -51,18 +51,18 @@ export function runOptions(request: LabRequest, goesOnFrom?: RecordedRun): RunOp
   if (request.nodes !== undefined) given.push({ name: 'nodes', value: String(request.nodes) })
   if (request.seed !== undefined) given.push({ name: 'seed', value: String(request.seed) })
   return {
-    ...optionsFrom(mode, goesOnFrom === undefined ? given : settingsToGoOn(goesOnFrom, mode, given)),
-    goesOnFrom,
+    ...optionsFromSettings(mode, goesOnFrom === undefined ? given : settingsForResume(goesOnFrom, mode, given)),
+    resumeFrom: goesOnFrom,
     baseDir: request.baseDir ?? process.cwd(),
     patience: request.patience ?? 1,
     attach: request.attach ?? true,
   }
 }
 
-function modeNamed(name: string): Mode {
+function findModeOrThrow(name: string): Mode {
   const mode = findMode(name)
   if (mode !== null) return mode
-  const close = nearest(name, [...modes.keys()])
+  const close = nearestWord(name, [...modes.keys()])
   throw new UsageError(
     `unknown mode ${name}; there is ${[...modes.keys()].join(', ')}${close === undefined ? '' : `. Did you mean ${close}?`}`,
   )

@@ -1,4 +1,4 @@
-/** What a run is opened with. */
+/** The options for opening a run. */
 import type { SyncMode } from '../host/ipc.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { Mode, Settings } from '../modes/mode.ts'
@@ -10,28 +10,28 @@ export interface RunOptions {
   readonly nodes: number
   readonly seed: number
   readonly settings: Settings
-  /** What was named, in order: the rest are defaults. */
+  /** The explicitly given settings, in order. All others have their defaults. */
   readonly given: readonly SettingChange[]
   readonly sync: SyncMode
   readonly bug: string
   readonly bugNodes: readonly EndpointId[]
-  /** The cluster goes on with the data that this run left. */
-  readonly goesOnFrom?: RecordedRun | undefined
-  /** Run folders are made below it. */
+  /** The earlier run whose data this cluster resumes from. */
+  readonly resumeFrom?: RecordedRun | undefined
+  /** The directory under which run folders are created. */
   readonly baseDir: string
-  /** Multiplies operation timeouts. */
+  /** A factor on operation timeouts. */
   readonly patience: number
-  /** How many events the history keeps; what comes later is not checked. The recorder's own limit unless told. */
+  /** Maximum number of history events; later ones are not checked. Defaults to the recorder's limit. */
   readonly historyEvents?: number
-  /** Whether dashboards may attach; they may unless told. */
+  /** Whether dashboards may attach. Defaults to true. */
   readonly attach?: boolean
-  /** Its run folder counts as in use until `releaseRunFolder`, also once it is closed: somebody is going to read it. */
+  /** Protects the run folder from pruning after the run closes, until `releaseRunFolder` is called. */
   readonly holdFolder?: boolean | undefined
-  /** Paths of the lab files that run now, each started by a command of the one before it; the last is the run's own. */
+  /** The stack of lab files being run, each started by a `run` command in the previous one. The last is this run's file. */
   readonly files?: readonly string[] | undefined
-  /** Program and arguments of a node; our own unless told. */
+  /** Overrides the program and arguments of a node process. */
   readonly command?: readonly string[]
 }
 
-/** The prompt's own client, whose virtual address the nodes know from the first moment. */
+/** The prompt's default client. Nodes know its virtual address from the start. */
 export const FIRST_CLIENT = 'c0'

@@ -1,9 +1,9 @@
-/** What a person or a lab file has said so far: names, marks, pending commands, the transcript. Outlives a `reset`. */
+/** The state of a user's or lab file's session: variables, marks, pending commands and the transcript. It outlives a `reset`. */
 import type { EndpointId } from '../machine/contract.ts'
-import { USUAL_WORDS } from '../modes/lead-words.ts'
+import { DEFAULT_LEADER_LABELS } from '../modes/lead-words.ts'
 import type { Answer, LabEvent } from './types.ts'
 
-export type Named = readonly EndpointId[] | string | number | null
+export type VariableValue = readonly EndpointId[] | string | number | null
 
 export interface TranscriptLine {
   readonly text: string
@@ -12,53 +12,53 @@ export interface TranscriptLine {
   answer: Answer | null
 }
 
-/** Where counts start: a block's begin, or the last `mark`. */
-export interface Mark {
-  /** On the clock of the run. */
+/** The baseline of counting facts: the start of the block, or the last `mark`. */
+export interface CountBaseline {
+  /** The time of the mark, on the run's clock. */
   ns: number
-  /** What had passed between nodes. */
+  /** Number of datagrams delivered between nodes before the mark. */
   messages: number
   readonly elections: number
   readonly faults: number
-  /** Command words since the block began, for `expect not used restart`. */
+  /** Names of the commands used since the block began, for `expect not used restart`. */
   readonly used: Set<string>
 }
 
-export interface Pending {
-  /** Whom it works for; null if for no client. */
+export interface PendingCommand {
+  /** The command's client; null if it is not a client operation. */
   readonly client: EndpointId | null
   readonly work: Promise<unknown>
 }
 
-/** What comes by itself later: an `every`, or a fault that an `after` makes. */
-export type Scheduled = 'every' | 'fault'
+/** The kind of scheduled work: an `every` loop, or a fault delayed by `after`. */
+export type ScheduleKind = 'every' | 'fault'
 
 export class Session {
   readonly patience: number
-  readonly variables = new Map<string, Named>()
-  /** Numbers that are older than the transcript: a `reset` left them. */
+  readonly variables = new Map<string, VariableValue>()
+  /** Numeric variables carried over the last `reset`, and so defined before the transcript starts. */
   measured: ReadonlyMap<string, number> = new Map()
   transcript: TranscriptLine[] = []
   /** Commands that have not ended. */
-  readonly pending = new Set<Pending>()
-  /** `at 3s` counts from here. */
+  readonly pending = new Set<PendingCommand>()
+  /** The start of the current block, from which `at 3s` counts. */
   blockNs = 0
-  /** Where the ribbon starts: the lab's begin, or the last `mark`. A story of health runs through all the steps of a lab. */
+  /** The start of the health timeline for `expect ribbon`: the lab's start or the last `mark`. A new block does not move it. */
   ribbonNs = 0
-  /** Over the whole session. */
+  /** Totals over the whole session. */
   elections = 0
   faults = 0
-  mark: Mark = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }
-  readonly #blockMarks: Mark[] = []
+  mark: CountBaseline = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }
+  readonly #blockMarks: CountBaseline[] = []
   #used: Set<string> = this.mark.used
-  readonly #scheduled = new Map<AbortController, Scheduled>()
+  readonly #scheduled = new Map<AbortController, ScheduleKind>()
 
   constructor(patience: number) {
     this.patience = patience
   }
 
-  /** Everything counts afresh from here. Answers the mark, for a later block that judges this one. */
-  beginBlock(ns: number, messages: number): Mark {
+  /** Starts a new baseline, and returns it so that a later `check` block can count from it. */
+  beginBlock(ns: number, messages: number): CountBaseline {
     this.blockNs = ns
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: new Set() }
     this.#used = this.mark.used
@@ -66,34 +66,34 @@ export class Session {
     return this.mark
   }
 
-  /** A block that judges an earlier one: counts go on from where that one began; its own commands were not used there. */
-  beginCheck(judged: Mark, ns: number): void {
+  /** Starts a `check` block: counts continue from the baseline of its `todo` block, but its own commands are not recorded as used there. */
+  beginCheck(todoMark: CountBaseline, ns: number): void {
     this.blockNs = ns
-    this.mark = judged
+    this.mark = todoMark
     this.#used = new Set()
   }
 
-  /** A person or a lab file said this word. */
+  /** Records that the user or a lab file ran this command. */
   noteUsed(command: string): void {
     this.#used.add(command)
   }
 
-  /** `mark`: counts and the ribbon start here; what was used stays used. */
+  /** Implements `mark`: restarts the counts and the health timeline, but keeps the set of used commands. */
   setMark(ns: number, messages: number): void {
     this.ribbonNs = ns
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: this.mark.used }
   }
 
-  /** `elected`: the event by which a node says that it leads, in the mode that runs (`LeadWords.event`). */
-  hear(event: LabEvent, elected = USUAL_WORDS.event): void {
+  /** Counts faults and elections. `elected` is the event type with which the mode's nodes announce leadership. */
+  onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
     if (event.type === 'fault') this.faults += 1
     if (event.type === 'node' && typeOfNodeEvent(event) === elected) this.elections += 1
   }
 
-  /** Aborted by `stopRepeating` or `callOffFaults`. */
-  schedule(what: Scheduled): AbortController {
+  /** Registers scheduled work. `stopRepeating` or `cancelScheduledFaults` aborts the returned controller. */
+  schedule(scheduleKind: ScheduleKind): AbortController {
     const controller = new AbortController()
-    this.#scheduled.set(controller, what)
+    this.#scheduled.set(controller, scheduleKind)
     return controller
   }
 
@@ -101,18 +101,18 @@ export class Session {
     this.#scheduled.delete(controller)
   }
 
-  /** Every `every`: at `every stop`, the block's end, or the lab's. Answers how many there were. */
+  /** Stops all `every` loops, and returns how many there were. */
   stopRepeating(): number {
     return this.#stop('every')
   }
 
-  /** Those that an `after` has still to make: they would undo a `recover`. Answers how many there were. */
-  callOffFaults(): number {
+  /** Cancels faults that `after` has scheduled, which would undo a `recover`. Returns how many there were. */
+  cancelScheduledFaults(): number {
     return this.#stop('fault')
   }
 
-  #stop(what: Scheduled): number {
-    const stopped = [...this.#scheduled].flatMap(([controller, kind]) => (kind === what ? [controller] : []))
+  #stop(scheduleKind: ScheduleKind): number {
+    const stopped = [...this.#scheduled].flatMap(([controller, kind]) => (kind === scheduleKind ? [controller] : []))
     for (const controller of stopped) {
       controller.abort()
       this.#scheduled.delete(controller)
@@ -120,14 +120,11 @@ export class Session {
     return stopped.length
   }
 
-  /**
-   * A fresh cluster: its clock and its message counts begin at nothing, names of nodes mean nothing any more (numbers do), and
-   * what would be saved starts here.
-   */
+  /** Adjusts the session to a new cluster: zeroes times and message counts, and clears the transcript and all non-numeric variables. */
   forgetRun(): void {
     this.stopRepeating()
-    // What was measured on the old cluster is compared with the new one.
-    this.measured = new Map([...this.variables].filter((one): one is [string, number] => typeof one[1] === 'number'))
+    // Keep numeric variables, so that a lab can compare measurements of the old and the new cluster.
+    this.measured = new Map([...this.variables].filter((entry): entry is [string, number] => typeof entry[1] === 'number'))
     this.variables.clear()
     for (const [name, value] of this.measured) this.variables.set(name, value)
     this.transcript = []
@@ -139,7 +136,7 @@ export class Session {
     }
   }
 
-  /** As on the first day: nothing was said yet. */
+  /** Resets the session to its initial state. */
   forgetAll(): void {
     this.variables.clear()
     this.forgetRun()

@@ -1,24 +1,29 @@
-/** What the lab tells the outside: answers and events. */
-import type { Facts } from '../machine/contract.ts'
+/** The types that a lab exposes to its callers: command answers and events. */
+import type { ResultFacts } from '../machine/contract.ts'
 
 export type { LabEvent } from '../history/types.ts'
 
 export interface Answer {
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
-  /** `no-leader timeout conflict …` for fail and unknown. */
+  /** The error code of a `fail` or `unknown` answer, such as `no-leader`, `timeout` or `conflict`. */
   readonly code?: string
-  /** Why, for fail, unknown and refused; for ok what to print after it (`killed n3 (leader, term 4); undo: restart n3`). */
+  /**
+   * The reason for a `fail`, `unknown` or `refused` answer. For `ok`, the text to print after it: `killed n3 (leader, term 4); undo:
+   * restart n3`.
+   */
   readonly text?: string
-  /** The value of a get (null: absent), or the new value of add, mul, append; several lines for `status`, `log` and the like. */
+  /**
+   * The value of a `get` (null if absent), the new value after `add`, `mul` or `append`, or the output lines of a command such as `status`.
+   */
   readonly value?: string | null
-  /** get, where two or more values stand side by side: all of them, sorted. */
+  /** All concurrent values, sorted, if a `get` found more than one. */
   readonly siblings?: readonly string[]
-  /** How it was answered; no part of the answer: `2 of 3, n4 for n2`. */
+  /** Details on how the operation was served, which are not part of the answer: `2 of 3, n4 for n2`. */
   readonly note?: string
-  /** What the client now holds of the key, opaque: the option `context` passes it on. */
+  /** The client's opaque causal context for the key. The `context` option passes it to another operation. */
   readonly context?: string
-  /** An operation that only the mode has: its answer as plain data. */
-  readonly facts?: Facts
+  /** The structured result of a mode-specific operation. */
+  readonly facts?: ResultFacts
   readonly node?: string
   readonly ms: number
 }

@@ -1,8 +1,8 @@
-/** What a person typed, or a file says, is not of the language. Exit code 2, one line, never a stack trace. */
+/** Invalid input from the user or a lab file. It is printed as one line without a stack trace, and gives exit code 2. */
 export class UsageError extends Error {
   static override readonly name = 'UsageError'
   readonly code = 'usage'
-  /** In words for who sees beside it what was typed. */
+  /** A shorter message, for display next to the typed line. */
   readonly beside: string
 
   constructor(message: string, beside = message) {

@@ -1,18 +1,18 @@
-/** A broken invariant. The host halts the node that throws one, and says why. */
+/** A violated invariant. The host halts the node that throws it, and reports the message. */
 export class AssertionFailed extends Error {
   static override readonly name = 'AssertionFailed'
   readonly code = 'invariant'
 }
 
 /**
- * Always on, in production too: a node that breaks a rule must stop rather than spread the damage. Where it runs for each entry or message, give a
- * text with values in it as a function: to put that text together costs more than the test.
+ * Asserts an invariant, in production too: a faulty node must stop rather than spread the damage. On hot paths, pass an interpolated
+ * message as a function, since building it costs more than the test.
  */
-export function assert(condition: unknown, rule: string | (() => string)): asserts condition {
-  if (!condition) throw new AssertionFailed(typeof rule === 'string' ? rule : rule())
+export function assert(condition: unknown, message: string | (() => string)): asserts condition {
+  if (!condition) throw new AssertionFailed(typeof message === 'string' ? message : message())
 }
 
-/** For the default branch of an exhaustive switch. */
+/** Marks the default branch of an exhaustive switch. */
 export function unreachable(value: never): never {
   throw new AssertionFailed(`unreachable: ${JSON.stringify(value)}`)
 }

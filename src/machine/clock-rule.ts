@@ -1,9 +1,9 @@
-/** The known-bad variants of the clocks on the messages, which belong to every mode. `none`: the clock is sound. */
-export type ClockRule = 'none' | 'merge-without-tick' | 'tick-without-merge'
+/** The known-bad variants of the Lamport clock, which every mode has. `none` is the correct clock. */
+export type ClockBug = 'none' | 'merge-without-tick' | 'tick-without-merge'
 
-const BROKEN: readonly ClockRule[] = ['merge-without-tick', 'tick-without-merge']
+const CLOCK_BUG_NAMES: readonly ClockBug[] = ['merge-without-tick', 'tick-without-merge']
 
-/** What a variant's name means for the clocks: nothing, if a mode's own machines know it. */
-export function clockRuleOf(bug: string): ClockRule {
-  return BROKEN.find((name) => name === bug) ?? 'none'
+/** Returns `none` for a variant that does not concern the clock. */
+export function clockBugOf(bug: string): ClockBug {
+  return CLOCK_BUG_NAMES.find((name) => name === bug) ?? 'none'
 }

@@ -1,77 +1,80 @@
 /**
- * The contract every protocol obeys: a deterministic machine without I/O.
+ * The `Machine` interface that every protocol implements: a deterministic state machine without I/O.
  *
- * A host (a real process, or the simulator) drains what is ready into one `step`, so batching belongs to the machine's one
- * answer. A machine never reads a clock, never draws from a global random source, and never waits: time, seed and the
- * completion of a disk write are inputs; messages, records and the next deadline are outputs.
+ * A host (a real process or the simulator) passes all ready inputs to one `step`, so that the machine can batch its output. A machine never
+ * reads a clock, uses a global random source or blocks: time, seed and completed disk writes are inputs; messages, records and the next
+ * deadline are outputs.
  */
 
 /** An endpoint of the network: `n1` a node, `c0` a client, `l1` a load client, `p0` the health probe. */
 export type EndpointId = string
 
-/** A node has two append-only streams, so that a snapshot or a transfer (bulk) never delays a vote (log). */
+/** A node's write-ahead log has two append-only streams, so that a snapshot or transfer (`bulk`) never delays a vote (`log`). */
 export type Stream = 'log' | 'bulk'
 
-/** A message of a mode. Plain data that the codec can carry; `type` names it in metrics and traces. */
+/** A protocol message: plain data that the codec can encode. `type` names it in metrics and traces. */
 export interface Message {
   readonly type: string
 }
 
 /** A request to change or read the store, given to a client machine. */
 export interface Operation {
-  /** Unique within the client machine; comes back in the result. */
+  /** Unique within the client machine, and repeated in the result. */
   readonly id: number
-  /** `get put del cas add mul append`, or what the mode adds (`resolve join leave`, `lock push take`). */
+  /** The operation's name: `get put del cas add mul append`, or one that the mode adds (`resolve join leave lock push take`). */
   readonly f: string
   readonly key: string
-  /** put, append: text. add, mul: a decimal as text. cas: `[old, new]`, null for absence. get, del: null. resolve: text, null for the union. join (the key is the node): its seed. leave: null. */
+  /**
+   * put, append: text. add, mul: a decimal as text. cas: `[old, new]`, with null for an absent key. get, del, leave: null. resolve: text,
+   * or null for the union. join (the key is the node): the seed node.
+   */
   readonly value: string | readonly [string | null, string | null] | null
-  /** What the mode's own options ask, as typed: `r w quorum context`; a flag word (`blind`) is `on`. */
+  /** Mode-specific options as typed: `r w quorum context`. A flag such as `blind` has the value `on`. */
   readonly options?: Readonly<Record<string, string>>
-  /** How long the client tries before it answers `info` (or `fail`, if every attempt was refused). Microseconds. */
+  /** How long the client retries before it reports `info`, or `fail` if every attempt was rejected. */
   readonly timeoutUs: number
-  /** Only this node is asked, also if it names another one that could answer. */
+  /** The only node to contact. Redirects to other nodes are not followed. */
   readonly via?: EndpointId
 }
 
 /**
- * What a store that keeps several versions of a key tells of an operation, for the checkers. A version is named by the write that
- * made it (client and serial, `c1.4`), never by a node's clock: the clients' own log is the oracle that clocks are judged by.
+ * The versions that an operation wrote, superseded or read, for the checkers of multi-version stores. A version is named by its write
+ * (client and serial, `c1.4`), never by a node's clock, because these records are used to check the clocks.
  */
-export interface Lineage {
-  /** The version this write made, or may have made. */
+export interface VersionLineage {
+  /** The version that this write created, or may have created. */
   readonly made?: string
-  /** The versions this write's context held: those it replaces. */
+  /** The versions in this write's causal context, which it supersedes. */
   readonly over?: readonly string[]
-  /** A read: the versions answered, deletes included. */
+  /** The versions that this read returned, including tombstones. */
   readonly seen?: readonly string[]
 }
 
-/** The answer to an operation that only one mode has, as plain data: the token of a lock, and when its lease ends. */
-export type Facts = Readonly<Record<string, string | number>>
+/** The result of a mode-specific operation as plain data, such as a lock's fencing token and the end of its lease. */
+export type ResultFacts = Readonly<Record<string, string | number>>
 
 /**
- * What became of an operation. `fail`: it certainly did not happen (every attempt was definitely refused).
- * `info`: unknown; it may have happened or may still happen.
+ * The outcome of an operation, as in Jepsen. `fail`: it certainly had no effect, since every attempt was rejected. `info`: unknown; it may
+ * have taken effect or may still do so.
  */
 export interface OperationResult {
   readonly id: number
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** For fail and info: `no-leader timeout conflict too-large overloaded stopped not-a-number expired`. */
+  /** The error code of `fail` and `info`: `no-leader timeout conflict too-large overloaded stopped not-a-number expired`. */
   readonly code?: string
-  /** One human sentence for fail and info. */
+  /** A one-sentence explanation of `fail` or `info`, for the user. */
   readonly why?: string
   /** get: the value or null; add, mul, append: the new value. Siblings: sorted and joined, `eggs | milk`. */
   readonly value?: string | null
-  /** get: the values, sorted, where there are two or more. */
+  /** All concurrent values of the key, sorted, if a get found more than one. */
   readonly siblings?: readonly string[]
-  readonly lineage?: Lineage
-  readonly facts?: Facts
-  /** What the client now holds of the key, opaque: it may be passed on as the option `context`. */
+  readonly lineage?: VersionLineage
+  readonly facts?: ResultFacts
+  /** The client's opaque causal context for the key, which can be passed on as the option `context`. */
   readonly context?: string
-  /** How it was answered, shown dim beside the answer and no part of it: `2 of 3, n4 for n2`. */
+  /** Details for display next to the result, such as the quorum that answered: `2 of 3, n4 for n2`. */
   readonly note?: string
-  /** For a failed cas: the value that was there, which is evidence for the checkers. */
+  /** The actual value that a failed cas found, which the checkers use as evidence. */
   readonly was?: string | null
   /** The node that answered. */
   readonly node?: EndpointId
@@ -79,43 +82,46 @@ export interface OperationResult {
   readonly attempts: number
 }
 
-/** Something a person may want to see. `type` is stable; the other fields are plain data. */
+/** An event that a machine reports for display. `type` is stable; the other fields are plain data. */
 export interface MachineEvent {
   readonly type: string
   readonly [field: string]: unknown
 }
 
-/** Work that needs files, or code of the user's, of which a machine has none: its host does it beside it, and a control tells what came of it. */
-export interface Chore {
-  /** Unique within this life of the machine. */
+/**
+ * Work that a machine cannot do itself, such as file I/O or running user code. The host runs it asynchronously and returns the result in a
+ * `chore-done` control.
+ */
+export interface HostTask {
+  /** Unique within this incarnation of the machine. */
   readonly id: number
   readonly what: string
   readonly about: object
 }
 
 export type Control =
-  /** To a client machine: do this. */
+  /** Makes a client machine start an operation. */
   | { readonly type: 'invoke'; readonly operation: Operation }
-  /** To a client machine: the nodes it may ask now (its own side of a partition); null means all. */
+  /** Restricts a client machine to these nodes, such as its own side of a partition. Null allows all. */
   | { readonly type: 'reach'; readonly nodes: readonly EndpointId[] | null }
-  /** To a client machine, or a helper that follows the nodes: the nodes that run now. Some may have come after it was made, or may belong to no cluster yet. */
+  /** Gives a client machine, or a helper with `tracksNodes`, the nodes that are running. Some may be new, or not yet members. */
   | { readonly type: 'nodes'; readonly nodes: readonly EndpointId[] }
-  /** To a client machine: nobody waits any more; what is under way ends now with what is known of it. One that cannot say ignores it. */
+  /** Makes a client machine end its in-flight operation with the outcome known so far. A machine may ignore this. */
   | { readonly type: 'give-up' }
-  /** To every machine: a live setting changed. One that has no use for it ignores it. */
+  /** Announces a changed live setting. A machine ignores settings that it does not use. */
   | { readonly type: 'set'; readonly name: string; readonly value: string }
-  /** To a machine that asked its host for a chore: it is done. */
+  /** Delivers the result of a host task. */
   | { readonly type: 'chore-done'; readonly id: number; readonly answer: unknown }
 
 export type Input =
-  /** Always the first input of a machine's life. Records in the order they were stored, each stream apart. */
+  /** The first input of every incarnation: the recovered records of each stream, in the order they were stored. */
   | {
       readonly kind: 'start'
       readonly log: readonly Uint8Array[]
       readonly bulk: readonly Uint8Array[]
-      /** The node had a life before this one, and its disk is gone. */
+      /** Whether the node ran before and has since lost its disk. */
       readonly lostDisk: boolean
-      /** How many lives this endpoint has had, this one included; from 1. */
+      /** The number of times that this endpoint has started, from 1. */
       readonly incarnation: number
     }
   | { readonly kind: 'message'; readonly from: EndpointId; readonly message: unknown }
@@ -125,7 +131,7 @@ export type Input =
   | { readonly kind: 'control'; readonly control: Control }
 
 export interface StepInput {
-  /** Monotonic microseconds (integer); only clock drift bends it. */
+  /** Monotonic time in integer microseconds. Injected clock drift affects it; clock jumps do not. */
   readonly nowUs: number
   /** Wall clock in milliseconds; may jump. Safety may never depend on it. */
   readonly wallMs: number
@@ -137,8 +143,8 @@ export interface Send {
   readonly message: Message
 }
 
-/** A send that must not leave before record `upTo` of the stream is durable. */
-export interface GatedSend extends Send {
+/** A message that the host holds back until record `upTo` of the stream is durable. */
+export interface DurableSend extends Send {
   readonly stream: Stream
   readonly upTo: number
 }
@@ -149,8 +155,8 @@ export interface StoreRecord {
 }
 
 /**
- * Nothing up to and including this record is needed any more; what replaces it is durable already. The host drops it in its own time: a
- * later start may still find the newest part of it, but never a gap.
+ * Declares all records up to and including `upTo` obsolete; their replacement must already be durable. The host deletes them lazily, so a
+ * restart may still recover a suffix of them, but never with a gap.
  */
 export interface Compaction {
   readonly stream: Stream
@@ -159,42 +165,42 @@ export interface Compaction {
 
 export interface Output {
   readonly send: Send[]
-  /** Watermarks may name records stored by this same output. */
-  readonly sendAfter: GatedSend[]
+  /** Messages that wait for an fsync. `upTo` may refer to a record stored by this same output. */
+  readonly sendAfter: DurableSend[]
   readonly store: StoreRecord[]
   readonly compact: Compaction[]
-  /** When the machine next wants a tick, absolute, in `nowUs` time; Infinity for never. */
+  /** The absolute time of the next tick, on the `nowUs` clock; Infinity for none. */
   deadlineUs: number
   readonly events: MachineEvent[]
-  /** Client machines only: operations that ended. */
+  /** Completed operations. Only client machines produce them. */
   readonly results: OperationResult[]
-  /** Only a real process does them: the simulator has no files. */
-  readonly chores: Chore[]
+  /** Tasks for the host. Only a real process runs them; the simulator has no files. */
+  readonly hostTasks: HostTask[]
 }
 
-/** Questions that screens, health and invariants ask. The answer is plain data of at most 64 KB. */
+/** A read-only query from a view, the health check or an invariant checker. The response is plain data of at most 64 KB. */
 export type InspectQuery =
   | { readonly what: 'status' }
-  /** The replicated log, newest last, from this index, as many as fit. */
+  /** Entries of the replicated log from this index on, oldest first, as many as fit. */
   | { readonly what: 'log'; readonly from?: number; readonly limit?: number }
-  /** This node's own copy of a key, no protocol involved. */
+  /** The node's local copy of a key, bypassing the protocol. */
   | { readonly what: 'peek'; readonly key: string }
-  /** What only this mode's nodes know: `ring`, `hints`, `merkle`. */
+  /** A mode-specific query: `ring`, `hints`, `merkle`. */
   | { readonly what: 'mode'; readonly about: string; readonly args: Readonly<Record<string, string>> }
 
-/** What a process may be asked: its machine, or its clock. */
+/** A query to a node process, answered by its machine or by its runtime. */
 export type ProcessQuery =
   | InspectQuery
-  /** How far the clock of another one is ahead: asks it once more. `fresh`: what was known of it before does not count. */
+  /** Takes one more sample of another endpoint's clock offset. `fresh` discards the earlier samples. */
   | { readonly what: 'offset'; readonly of: EndpointId; readonly fresh: boolean }
 
 export interface Machine {
-  /** Throws AssertionFailed when an invariant is broken; the host then halts the node loudly. */
+  /** Processes a batch of inputs. Throws AssertionFailed if an invariant is violated; the host then halts the node. */
   step(input: StepInput): Output
-  /** Answers a question and changes nothing. */
+  /** Answers a query without changing any state. */
   inspect(query: InspectQuery): unknown
 }
 
 export function emptyOutput(): Output {
-  return { send: [], sendAfter: [], store: [], compact: [], deadlineUs: Number.POSITIVE_INFINITY, events: [], results: [], chores: [] }
+  return { send: [], sendAfter: [], store: [], compact: [], deadlineUs: Number.POSITIVE_INFINITY, events: [], results: [], hostTasks: [] }
 }

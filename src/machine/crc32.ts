@@ -1,4 +1,4 @@
-/** CRC-32 (IEEE 802.3), for where the host library has none: a byte at a time through a table, a tenth as fast. */
+/** Table-driven CRC-32 (IEEE 802.3), for runtimes without a native one. About ten times slower than native. */
 const REVERSED_POLYNOMIAL = 0xedb88320
 
 const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
@@ -7,8 +7,8 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   return crc
 })
 
-/** Goes on from `seed`, the CRC of the bytes before these. */
-export function plainCrc32(bytes: Uint8Array, seed = 0): number {
+/** `seed` is the CRC of the preceding bytes. */
+export function portableCrc32(bytes: Uint8Array, seed = 0): number {
   let crc = ~seed
   for (const byte of bytes) crc = (crc >>> 8) ^ (TABLE[(crc ^ byte) & 0xff] ?? 0)
   return ~crc >>> 0

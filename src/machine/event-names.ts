@@ -1,70 +1,70 @@
 /**
- * Events have names that people can type. `n1:42` is the 42nd event of n1: a message that it sends or gets, or something that it tells. `n1/2:42` is one of
- * its second life, after a restart.
+ * Event names and logical timestamps as text. `n1:42` is the 42nd event of n1: a send, a receive or a machine event. `n1/2:42` belongs to
+ * its second incarnation.
  *
- * A stamp is the place of an event in time, as text: its Lamport time, its name, and then the newest events of others that can have had an influence on
- * it: `112 n3:57 n1:40 n2/2:33`.
+ * A stamp is an event's Lamport time, its name, and its vector clock (the latest event of each other endpoint that happened before it):
+ * `112 n3:57 n1:40 n2/2:33`.
  */
 import type { EndpointId } from './contract.ts'
 import { PROBE } from './ids.ts'
 
 export interface EventName {
   readonly id: EndpointId
-  readonly life: number
+  readonly incarnation: number
   readonly count: number
 }
 
-/** `concurrent`: none of the two can have had an influence on the other. `unknown`: one of them has no place in the stamps of others. */
-export type Order = 'before' | 'after' | 'concurrent' | 'same' | 'unknown'
+/** The happened-before relation of two events. `unknown`: one of the endpoints has no vector clock entry. */
+export type CausalOrder = 'before' | 'after' | 'concurrent' | 'same' | 'unknown'
 
-/** Of a load so many clients have a place in the stamps of others: a place for each of hundreds would cost every message too much. */
-export const PLACED_LOAD_CLIENTS = 8
+/** Number of load clients that get a vector clock entry. Entries for hundreds of clients would make every message too large. */
+export const MAX_TRACKED_LOAD_CLIENTS = 8
 
-export function hasPlace(id: EndpointId): boolean {
-  return id !== PROBE && !(id.startsWith('l') && Number(id.slice(1)) > PLACED_LOAD_CLIENTS)
+export function hasVectorEntry(id: EndpointId): boolean {
+  return id !== PROBE && !(id.startsWith('l') && Number(id.slice(1)) > MAX_TRACKED_LOAD_CLIENTS)
 }
 
-/** So many lives of an endpoint have a place of their own in a stamp; all that an earlier one did is known to everybody. */
-export const LIVES_APART = 2
+/** Number of an endpoint's most recent incarnations that a stamp tracks. All events of older ones count as happened before. */
+export const TRACKED_INCARNATIONS = 2
 
-/** A client of people lives once in a run, and its number is one of many clients. */
-export function nameOfEvent(id: EndpointId, life: number, count: number): string {
-  return life === 1 || id.startsWith('c') ? `${id}:${count}` : `${id}/${life}:${count}`
+/** Omits the incarnation of an interactive client, which starts only once per run and takes its number from a shared counter. */
+export function formatEventName(id: EndpointId, incarnation: number, count: number): string {
+  return incarnation === 1 || id.startsWith('c') ? `${id}:${count}` : `${id}/${incarnation}:${count}`
 }
 
-/** Null: no event is called so. */
-export function readEventName(text: string): EventName | null {
-  const [, id, life = '1', count] = /^([a-z]\d{1,4})(?:\/([1-9]\d{0,8}))?:([1-9]\d{0,9})$/.exec(text) ?? []
-  return id === undefined ? null : { id, life: Number(life), count: Number(count) }
+/** Returns null if the text is not an event name. */
+export function parseEventName(text: string): EventName | null {
+  const [, id, incarnation = '1', count] = /^([a-z]\d{1,4})(?:\/([1-9]\d{0,8}))?:([1-9]\d{0,9})$/.exec(text) ?? []
+  return id === undefined ? null : { id, incarnation: Number(incarnation), count: Number(count) }
 }
 
 export function lamportOf(stamp: string): number {
   return Number(stamp.slice(0, stamp.indexOf(' ')))
 }
 
-export function ownName(stamp: string): string {
+export function eventNameOf(stamp: string): string {
   return stamp.split(' ', 2)[1] ?? ''
 }
 
-/** Whether this event, or a later one of the same life, is in the past of the stamp or is its own. */
-export function knows(stamp: string, { id, life, count }: EventName): boolean {
+/** Whether the stamp's vector clock includes this event: it happened before the stamped event, or is that event. */
+export function stampCovers(stamp: string, { id, incarnation, count }: EventName): boolean {
   let newest = 0
   for (const word of stamp.split(' ')) {
     if (!word.startsWith(id)) continue
-    const known = readEventName(word)
-    if (known?.id !== id) continue
-    if (known.life === life && known.count >= count) return true
-    newest = Math.max(newest, known.life)
+    const entry = parseEventName(word)
+    if (entry?.id !== id) continue
+    if (entry.incarnation === incarnation && entry.count >= count) return true
+    newest = Math.max(newest, entry.incarnation)
   }
-  return newest >= life + LIVES_APART
+  return newest >= incarnation + TRACKED_INCARNATIONS
 }
 
-/** How the event of the first stamp stands to that of the second. */
-export function orderOf(first: string, second: string): Order {
-  const [a, b] = [ownName(first), ownName(second)]
+/** Returns the causal order of the first stamp's event relative to the second's. */
+export function causalOrderOf(first: string, second: string): CausalOrder {
+  const [a, b] = [eventNameOf(first), eventNameOf(second)]
   if (a === b) return 'same'
-  const [one, other] = [readEventName(a), readEventName(b)]
-  if (one !== null && knows(second, one)) return 'before'
-  if (other !== null && knows(first, other)) return 'after'
-  return [one, other].every((event) => event !== null && hasPlace(event.id)) ? 'concurrent' : 'unknown'
+  const [firstEvent, secondEvent] = [parseEventName(a), parseEventName(b)]
+  if (firstEvent !== null && stampCovers(second, firstEvent)) return 'before'
+  if (secondEvent !== null && stampCovers(first, secondEvent)) return 'after'
+  return [firstEvent, secondEvent].every((event) => event !== null && hasVectorEntry(event.id)) ? 'concurrent' : 'unknown'
 }

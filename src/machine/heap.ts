@@ -1,4 +1,4 @@
-/** What happens when: a binary heap ordered by time, then by the order of scheduling, so that ties never depend on luck. */
+/** A binary heap of scheduled callbacks, ordered by time and then by insertion, so that ties are deterministic. */
 import { assert } from './assert.ts'
 
 interface Entry {
@@ -7,7 +7,7 @@ interface Entry {
   readonly run: () => void
 }
 
-/** More pending events than any honest run has; a leak must fail loudly. */
+/** No correct run has this many pending events, so exceeding it indicates a leak. */
 const MAX_PENDING = 200_000
 
 export class EventHeap {
@@ -31,7 +31,7 @@ export class EventHeap {
     let child = entries.length - 1
     while (child > 0) {
       const parent = (child - 1) >> 1
-      if (!this.#before(child, parent)) break
+      if (!this.#isBefore(child, parent)) break
       this.#swap(child, parent)
       child = parent
     }
@@ -50,15 +50,15 @@ export class EventHeap {
       const left = parent * 2 + 1
       const right = left + 1
       let least = parent
-      if (left < entries.length && this.#before(left, least)) least = left
-      if (right < entries.length && this.#before(right, least)) least = right
+      if (left < entries.length && this.#isBefore(left, least)) least = left
+      if (right < entries.length && this.#isBefore(right, least)) least = right
       if (least === parent) return first
       this.#swap(parent, least)
       parent = least
     }
   }
 
-  #before(i: number, j: number): boolean {
+  #isBefore(i: number, j: number): boolean {
     const a = this.#entries[i] as Entry
     const b = this.#entries[j] as Entry
     return a.atUs < b.atUs || (a.atUs === b.atUs && a.order < b.order)

@@ -1,6 +1,6 @@
 /**
- * The one random source: sfc32, seeded from text or number, the same on every host. A cluster hands each endpoint its own
- * stream (`seeded('7/n3/2')`), so that one node's draws never shift another's.
+ * The seeded random number generator (sfc32), identical on every host. Each endpoint gets its own stream (`seededRandom('7/n3/2')`), so
+ * that one node's draws never shift another's.
  */
 export interface Random {
   /** A float in [0, 1). */
@@ -15,12 +15,12 @@ export interface Random {
   shuffle<T>(items: readonly T[]): T[]
 }
 
-/** The seed of one life of an endpoint, which follows from that of its cluster. */
-export function seedOfLife(seed: string | number, id: string, incarnation: number): string {
+/** Derives the seed of one incarnation of an endpoint from the cluster's seed. */
+export function incarnationSeed(seed: string | number, id: string, incarnation: number): string {
   return `${seed}/${id}/${incarnation}`
 }
 
-export function seeded(seed: string | number): Random {
+export function seededRandom(seed: string | number): Random {
   const text = String(seed)
   let a = hash(text, 0x9e3779b9)
   let b = hash(text, 0x243f6a88)
@@ -59,7 +59,7 @@ export function seeded(seed: string | number): Random {
   }
 }
 
-/** FNV-1a with a last avalanche, so that `n1` and `n2` start far apart. */
+/** FNV-1a with a final avalanche step, so that similar seeds such as `n1` and `n2` diverge. */
 function hash(text: string, start: number): number {
   let h = start | 0
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193)

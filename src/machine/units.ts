@@ -1,13 +1,13 @@
 /**
- * Quantities as people write them. Every parser answers null for text it does not know; what a formatter writes, the parser of
- * its name reads back as the same number.
+ * Parses and formats durations, sizes, rates and percentages. Every parser returns null for invalid text, and reads its formatter's output
+ * back as the same number.
  */
 
 const DAY_MS = 86_400_000
 const DURATION = /^(\d+(?:\.\d+)?)(ms|s|m)$/
 const DURATION_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000 }
 
-/** `250ms 3s 1.5s 2m` to milliseconds, to the microsecond; null too for more than a day. */
+/** Parses `250ms 3s 1.5s 2m` to milliseconds, with microsecond precision. Returns null for more than a day. */
 export function parseDuration(text: string): number | null {
   const match = DURATION.exec(text)
   if (match === null) return null
@@ -20,7 +20,7 @@ export function formatDuration(ms: number): string {
   return ms >= 1000 ? `${round(ms / 1000, 6)}s` : `${round(ms, 3)}ms`
 }
 
-/** `+60s`, `-250ms`: a clock's jump in milliseconds. The sign is required. */
+/** Parses a clock jump such as `+60s` or `-250ms` to milliseconds. The sign is required. */
 export function parseSkew(text: string): number | null {
   const ms = /^[+-]/.test(text) ? parseDuration(text.slice(1)) : null
   if (ms === null) return null
@@ -32,7 +32,7 @@ export interface DurationRange {
   readonly highMs: number
 }
 
-/** `300-600`, `300-600ms`, `300ms-600ms`, `1s-2s`; without a unit milliseconds. Low may equal high. */
+/** Parses `300-600`, `300-600ms`, `300ms-600ms` or `1s-2s`. The default unit is milliseconds, and the bounds may be equal. */
 export function parseDurationRange(text: string): DurationRange | null {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m)?-(\d+(?:\.\d+)?)(ms|s|m)?$/.exec(text)
   if (match === null) return null
@@ -42,19 +42,19 @@ export function parseDurationRange(text: string): DurationRange | null {
   return lowMs === null || highMs === null || lowMs > highMs ? null : { lowMs, highMs }
 }
 
-/** Always in milliseconds with one unit at the end: `300-600ms`. */
+/** Formats a range in milliseconds: `300-600ms`. */
 export function formatDurationRange(range: DurationRange): string {
   return `${range.lowMs}-${range.highMs}ms`
 }
 
-/** `10%` to 0.1; 0 to 100 %. */
+/** Parses `10%` to 0.1. Accepts 0 to 100 %. */
 export function parsePercent(text: string): number | null {
   const match = /^(\d{1,3}(?:\.\d+)?)%$/.exec(text)
   const percent = match === null ? Number.NaN : Number(match[1])
   return percent <= 100 ? round(percent / 100, 8) : null
 }
 
-/** As a percentage, but may be negative: a clock that runs slow. */
+/** Parses a percentage that may be negative, such as the drift of a slow clock. */
 export function parseSignedPercent(text: string): number | null {
   const fraction = parsePercent(text.replace(/^[+-]/, ''))
   if (fraction === null) return null
@@ -63,7 +63,7 @@ export function parseSignedPercent(text: string): number | null {
 
 const SIZE_BYTES: Readonly<Record<string, number>> = { b: 1, kb: 1024, mb: 1024 * 1024 }
 
-/** `512b 64kb 1mb` (of 1024), or bare bytes, to a whole number of bytes. */
+/** Parses `512b 64kb 1mb` (powers of 1024) or a bare number to whole bytes. */
 export function parseSize(text: string): number | null {
   const match = /^(\d{1,12}(?:\.\d{1,6})?)(b|kb|mb)?$/.exec(text.toLowerCase())
   if (match === null) return null
@@ -81,7 +81,7 @@ export function formatSize(bytes: number): string {
 
 const BIT_RATES: Readonly<Record<string, number>> = { kbit: 1e3, mbit: 1e6, gbit: 1e9 }
 
-/** `500kbit 1mbit` (of 1000, a second) to bytes a second; `0` is no limit. */
+/** Parses `500kbit` or `1mbit` (powers of 1000) to bytes per second. `0` means unlimited. */
 export function parseBitRate(text: string): number | null {
   if (text === '0') return 0
   const match = /^(\d{1,6}(?:\.\d{1,6})?)(kbit|mbit|gbit)$/.exec(text.toLowerCase())
@@ -89,7 +89,7 @@ export function parseBitRate(text: string): number | null {
   return bytes > 0 ? bytes : null
 }
 
-/** `200/s` to operations a second; `0` or `max` is as fast as answers come. */
+/** Parses `200/s` to operations per second. `0` and `max` give 0, which means a closed loop. */
 export function parseOpsRate(text: string): number | null {
   if (text === '0' || text === 'max') return 0
   const match = /^(\d{1,6}(?:\.\d{1,3})?)\/s$/.exec(text)
@@ -97,7 +97,7 @@ export function parseOpsRate(text: string): number | null {
   return rate > 0 ? rate : null
 }
 
-/** A whole number from 0, without sign, point or unit. */
+/** Parses a non-negative integer without sign, point or unit. */
 export function parseCount(text: string): number | null {
   const count = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   return Number.isSafeInteger(count) ? count : null

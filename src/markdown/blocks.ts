@@ -1,31 +1,30 @@
 /**
- * The blocks of a Markdown text as CommonMark has them, and tables as GitHub has them. Words inside a block stay as written: whoever shows them reads
- * their emphasis and links.
+ * Parses Markdown into CommonMark blocks and GitHub tables. Inline markup is left as written.
  *
- * One thing is not CommonMark: right below a line of HTML such as `<details>`, where CommonMark wants an empty line first, blocks are blocks. Else a
- * lab there would be skipped without a word. Comments, `<pre>`, `<script>` and the like hide what is in them, as they should.
+ * One deviation from CommonMark: blocks directly below an HTML line such as `<details>` are parsed without a blank line between, since a
+ * lab there would otherwise be skipped silently. Comments, `<pre>`, `<script>` and the like still hide their content.
  */
 import type MarkdownIt from 'markdown-it'
 import ParserBlock from 'markdown-it/lib/parser_block.mjs'
 import htmlBlock from 'markdown-it/lib/rules_block/html_block.mjs'
 import type Token from 'markdown-it/lib/token.mjs'
 
-/** `line` and `end`: the first line, and the one behind the last; from 1. */
-export type Block = { readonly line: number; readonly end: number } & (
+/** `line` is the block's first line and `end` the line after its last, both from 1. */
+export type MarkdownBlock = { readonly line: number; readonly end: number } & (
   | { readonly kind: 'heading'; readonly level: number; readonly text: string }
-  /** `tooDeep`: a line at `MAX_DEPTH`, which is kept as text whatever it holds. */
+  /** `tooDeep` marks a line nested at `MAX_DEPTH`, which is kept as plain text. */
   | { readonly kind: 'paragraph'; readonly text: string; readonly tooDeep?: true }
   | FencedCode
-  /** Only indented. */
+  /** An indented code block. */
   | { readonly kind: 'code'; readonly body: readonly string[] }
-  /** A comment and the like, which hides what is in it. `closed`: false if it lacks its end marker. */
+  /** An HTML comment or raw block, whose content is hidden. `closed` is false if the end marker is missing. */
   | { readonly kind: 'html'; readonly text: string; readonly closed: boolean }
-  | { readonly kind: 'quote'; readonly blocks: readonly Block[] }
-  /** `sign`: `-`, or `2.` in a numbered list. */
+  | { readonly kind: 'quote'; readonly blocks: readonly MarkdownBlock[] }
+  /** An item's `marker` is `-`, or `2.` in a numbered list. */
   | {
       readonly kind: 'list'
       readonly ordered: boolean
-      readonly items: readonly { readonly sign: string; readonly blocks: readonly Block[] }[]
+      readonly items: readonly { readonly marker: string; readonly blocks: readonly MarkdownBlock[] }[]
     }
   | { readonly kind: 'table'; readonly rows: readonly (readonly string[])[] }
   | { readonly kind: 'rule' }
@@ -33,17 +32,17 @@ export type Block = { readonly line: number; readonly end: number } & (
 
 export interface FencedCode {
   readonly kind: 'fence'
-  /** The signs that open it. */
+  /** The backticks or tildes that open the fence. */
   readonly mark: string
   readonly info: string
-  /** Without what belongs to the quotes, lists and blanks that the fence stands in. */
+  /** The content lines, without the prefixes and indentation of enclosing quotes and lists. */
   readonly body: readonly string[]
   readonly closed: boolean
 }
 
-/** Levels of quotes and lists inside each other; a list and its item are two. Bounds the parser's recursion. */
+/** Maximum nesting of quotes and lists, which bounds the parser's recursion. A list and its item count as two levels. */
 export const MAX_DEPTH = 40
-const HIDING = /^\s*<(?:[!?]|(?:pre|script|style|textarea)(?:[\s>]|$))/i
+const RAW_HTML_START = /^\s*<(?:[!?]|(?:pre|script|style|textarea)(?:[\s>]|$))/i
 /** CommonMark's HTML blocks 1 to 5, each with its end marker. */
 const CLOSED_HTML = /^\s*(?:<!(?=--).*-->|<\?.*>|<!\[.*\]\]>|<![a-z].*>|<\w.*<\/(?:pre|script|style|textarea)>)/is
 
@@ -53,11 +52,11 @@ parser.ruler.at(
   'html_block',
   (state, line, end, silent) => {
     const text = state.src.slice(state.bMarks[line], state.eMarks[line])
-    return HIDING.test(text) && htmlBlock(state, line, end, silent)
+    return RAW_HTML_START.test(text) && htmlBlock(state, line, end, silent)
   },
   { alt: ['paragraph', 'reference', 'blockquote'] },
 )
-// At its own limit, `maxNesting`, markdown-it drops the rest of the text. This rule takes one line at a time in its place.
+// At `maxNesting`, markdown-it drops the rest of the text. This rule consumes one line at a time instead.
 parser.ruler.before('table', 'too_deep', (state, line) => {
   if (state.level < MAX_DEPTH) return false
   const token = state.push('too_deep', '', 0)
@@ -66,79 +65,79 @@ parser.ruler.before('table', 'too_deep', (state, line) => {
   state.line = line + 1
   return true
 })
-/** What the rules for blocks ask of the whole library. */
+/** The part of a MarkdownIt instance that the block rules use. */
 const library = { options: { html: true, maxNesting: Number.POSITIVE_INFINITY }, block: parser } as unknown as MarkdownIt
 
-/** Lines end with a line feed alone. */
-export function readBlocks(lines: readonly string[]): readonly Block[] {
+/** The lines must not contain line terminators. */
+export function readBlocks(lines: readonly string[]): readonly MarkdownBlock[] {
   const tokens: Token[] = []
   parser.parse(`${lines.join('\n')}\n`, library, {}, tokens)
-  return blocksOf(nested(tokens))
+  return blocksOf(buildTree(tokens))
 }
 
-interface Node {
+interface TokenNode {
   readonly token: Token
-  readonly children: readonly Node[]
+  readonly children: readonly TokenNode[]
 }
 
-/** The library's list has one token where a block opens and one where it ends. */
-function nested(tokens: readonly Token[]): readonly Node[] {
-  const top: Node[] = []
-  const open: Node[][] = [top]
+/** Turns markdown-it's flat list of opening and closing tokens into a tree. */
+function buildTree(tokens: readonly Token[]): readonly TokenNode[] {
+  const top: TokenNode[] = []
+  const open: TokenNode[][] = [top]
   for (const token of tokens) {
     if (token.nesting < 0) {
       open.pop()
       continue
     }
-    const children: Node[] = []
+    const children: TokenNode[] = []
     open.at(-1)?.push({ token, children })
     if (token.nesting > 0) open.push(children)
   }
   return top
 }
 
-function blocksOf(nodes: readonly Node[]): readonly Block[] {
+function blocksOf(nodes: readonly TokenNode[]): readonly MarkdownBlock[] {
   return nodes.flatMap((node) => blockOf(node) ?? [])
 }
 
-function blockOf({ token, children }: Node): Block | null {
+function blockOf({ token, children }: TokenNode): MarkdownBlock | null {
   const [from, to] = token.map ?? [0, 0]
-  const place = { line: from + 1, end: to + 1 }
+  const position = { line: from + 1, end: to + 1 }
   switch (token.type) {
     case 'heading_open':
-      return { ...place, kind: 'heading', level: Number(token.tag.slice(1)), text: wordsIn(children) }
+      return { ...position, kind: 'heading', level: Number(token.tag.slice(1)), text: textOf(children) }
     case 'paragraph_open':
-      return { ...place, kind: 'paragraph', text: wordsIn(children) }
+      return { ...position, kind: 'paragraph', text: textOf(children) }
     case 'too_deep':
-      return { ...place, kind: 'paragraph', text: token.content, tooDeep: true }
+      return { ...position, kind: 'paragraph', text: token.content, tooDeep: true }
     case 'fence': {
       const body = token.content.split('\n').slice(0, -1)
-      return { ...place, kind: 'fence', mark: token.markup, info: token.info.trim(), body, closed: to - from > body.length + 1 }
+      return { ...position, kind: 'fence', mark: token.markup, info: token.info.trim(), body, closed: to - from > body.length + 1 }
     }
     case 'code_block':
-      return { ...place, kind: 'code', body: token.content.replace(/\n+$/, '').split('\n') }
+      return { ...position, kind: 'code', body: token.content.replace(/\n+$/, '').split('\n') }
     case 'html_block':
-      return { ...place, kind: 'html', text: token.content, closed: CLOSED_HTML.test(token.content) }
+      return { ...position, kind: 'html', text: token.content, closed: CLOSED_HTML.test(token.content) }
     case 'blockquote_open':
-      return { ...place, kind: 'quote', blocks: blocksOf(children) }
+      return { ...position, kind: 'quote', blocks: blocksOf(children) }
     case 'bullet_list_open':
     case 'ordered_list_open': {
-      const items = children.map((item) => ({ sign: `${item.token.info}${item.token.markup}`, blocks: blocksOf(item.children) }))
-      return { ...place, kind: 'list', ordered: token.type === 'ordered_list_open', items }
+      const items = children.map((item) => ({ marker: `${item.token.info}${item.token.markup}`, blocks: blocksOf(item.children) }))
+      return { ...position, kind: 'list', ordered: token.type === 'ordered_list_open', items }
     }
     case 'table_open':
       return {
-        ...place,
+        ...position,
         kind: 'table',
-        rows: children.flatMap((part) => part.children.map((row) => row.children.map((cell) => wordsIn(cell.children)))),
+        rows: children.flatMap((part) => part.children.map((row) => row.children.map((cell) => textOf(cell.children)))),
       }
     case 'hr':
-      return { ...place, kind: 'rule' }
+      return { ...position, kind: 'rule' }
     default:
       return null
   }
 }
 
-function wordsIn(nodes: readonly Node[]): string {
+function textOf(nodes: readonly TokenNode[]): string {
   return nodes.map(({ token }) => token.content).join('')
 }

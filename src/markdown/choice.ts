@@ -1,32 +1,32 @@
-/** A choice of a question: `- [x] the second`. */
-export interface Choice {
+/** One option of a multiple-choice question: `- [x] the second`. */
+export interface CheckboxChoice {
   readonly text: string
   readonly ticked: boolean
-  /** What stands in the brackets if nobody can say whether it is a tick. */
+  /** The content of the brackets, if it is neither empty nor a known tick. */
   readonly unclear?: string
 }
 
-/** The letter x of two alphabets, and whatever editors, telephones and people have for a tick. In many countries a cross is one. */
+/** Accepted ticks: Latin and Cyrillic x, and the marks that editors and phones produce. In many countries a cross is a tick. */
 const TICK = /^(?:[xX×хХvV√*+]|[✓✔✗✘☑☒✅][\ufe0e\ufe0f]?)$/
-const BRACKETS = /^([-*+]\s*)(?:\[([^\]]{0,4})\]|([☐☑☒✅])\ufe0f?)\s*(.*)$/
+const CHECKBOX = /^([-*+]\s*)(?:\[([^\]]{0,4})\]|([☐☑☒✅])\ufe0f?)\s*(.*)$/
 
-/** Null for a line that is none. */
-export function choiceOf(line: string): Choice | null {
-  const found = BRACKETS.exec(line.trim())
-  if (found === null) return null
-  const sign = (found[2] ?? found[3] ?? '').trim()
-  const text = found[4] ?? ''
-  if (sign === '' || sign === '☐') return { text, ticked: false }
-  return TICK.test(sign) ? { text, ticked: true } : { text, ticked: false, unclear: sign }
+/** Returns null if the line is not a checkbox item. */
+export function parseCheckboxChoice(line: string): CheckboxChoice | null {
+  const match = CHECKBOX.exec(line.trim())
+  if (match === null) return null
+  const mark = (match[2] ?? match[3] ?? '').trim()
+  const text = match[4] ?? ''
+  if (mark === '' || mark === '☐') return { text, ticked: false }
+  return TICK.test(mark) ? { text, ticked: true } : { text, ticked: false, unclear: mark }
 }
 
-/** Below a choice: `no: it was never answered`, why this one is wrong. Null for a line that is none. */
-export function reasonOf(line: string): string | null {
+/** Parses the line below a wrong option that explains it: `no: it was never answered`. Returns null for other lines. */
+export function parseWrongReason(line: string): string | null {
   return /^\s*no:\s*(.*)$/i.exec(line)?.[1] ?? null
 }
 
-/** The line with nothing in its brackets; every other line as it is. */
+/** Clears the checkbox of a line; returns other lines unchanged. */
 export function withoutTick(line: string): string {
-  const found = BRACKETS.exec(line.trimStart())
-  return found === null ? line : `${line.slice(0, line.length - line.trimStart().length)}${found[1]}[ ] ${found[4]}`
+  const match = CHECKBOX.exec(line.trimStart())
+  return match === null ? line : `${line.slice(0, line.length - line.trimStart().length)}${match[1]}[ ] ${match[4]}`
 }

@@ -1,38 +1,38 @@
-/** The lines of a text, and where its front matter ends. */
+/** Splits a text into lines, and locates its front matter. */
 
-/** Line ends are those of every system; a byte-order mark is none of the text. */
+/** Splits at LF, CRLF or CR, and strips a byte-order mark. */
 export function splitLines(text: string): string[] {
   return text.replace(/^\uFEFF/, '').split(/\r\n|\n|\r/)
 }
 
-/** What stands between two lines `---` at the top; empty lines and comments may stand above them. */
-export interface FrontLines {
+/** The lines between two `---` delimiters at the top of a file. Blank lines and comments may precede them. */
+export interface FrontMatterLines {
   readonly lines: readonly string[]
-  /** The line of `lines[0]`, from 1. */
+  /** The line number of `lines[0]`, from 1. */
   readonly line: number
   readonly closed: boolean
-  /** How many lines the text has up to its end. */
+  /** Number of lines up to and including the closing delimiter. */
   readonly end: number
 }
 
-/** Word processors make a dash or two of the three. */
-const MARK = /^(?:-{3,}|[‐-―−][-‐-―−]{0,2})\s*$/
+/** Word processors turn `---` into one or two typographic dashes. */
+const DELIMITER = /^(?:-{3,}|[‐-―−][-‐-―−]{0,2})\s*$/
 const KEY = /^\s*[\w-]+\s*[:：]/
 
-/** Null where the text does not begin so. */
-export function frontLines(lines: readonly string[]): FrontLines | null {
-  const first = firstLine(lines)
+/** Returns null if the text does not start with front matter. */
+export function findFrontMatter(lines: readonly string[]): FrontMatterLines | null {
+  const first = firstContentLine(lines)
   const plain = lines[0]?.trimEnd() === '---'
-  // Anything else that opens must also hold what front matter holds: a line of dashes is a rule too.
-  if (!plain && !(MARK.test(lines[first] ?? '') && lines.slice(first + 1, first + 4).some((line) => KEY.test(line)))) return null
+  // Any other delimiter must be followed by a `key:` line, since a line of dashes can also be a horizontal rule.
+  if (!plain && !(DELIMITER.test(lines[first] ?? '') && lines.slice(first + 1, first + 4).some((line) => KEY.test(line)))) return null
   const start = plain ? 1 : first + 1
-  const close = lines.findIndex((line, i) => i >= start && MARK.test(line))
+  const close = lines.findIndex((line, i) => i >= start && DELIMITER.test(line))
   const last = close < 0 ? lines.length : close
   return { lines: lines.slice(start, last), line: start + 1, closed: close >= 0, end: close < 0 ? lines.length : close + 1 }
 }
 
-/** Behind empty lines and whole comments. */
-function firstLine(lines: readonly string[]): number {
+/** Returns the index of the first line after leading blank lines and HTML comments. */
+function firstContentLine(lines: readonly string[]): number {
   let at = 0
   while (at < lines.length) {
     const line = lines[at] ?? ''
@@ -43,16 +43,16 @@ function firstLine(lines: readonly string[]): number {
   return at
 }
 
-/** The line where front matter stands that something above it hides, from 1; null for none. */
-export function misplacedFront(lines: readonly string[]): number | null {
+/** Returns the line number (from 1) of front matter that is ignored because text precedes it, or null. */
+export function findMisplacedFrontMatter(lines: readonly string[]): number | null {
   for (const [at, line] of lines.slice(0, 20).entries()) {
     if (/^\s*(?:`{3}|~{3})/.test(line)) return null
-    if (at === 0 || !MARK.test(line)) continue
-    const found = frontLines(lines.slice(at))
+    if (at === 0 || !DELIMITER.test(line)) continue
+    const found = findFrontMatter(lines.slice(at))
     if (
       found?.closed === true &&
-      found.lines.every((one) => one.trim() === '' || KEY.test(one)) &&
-      found.lines.some((one) => /^\s*mode\s*[:：]/i.test(one))
+      found.lines.every((entry) => entry.trim() === '' || KEY.test(entry)) &&
+      found.lines.some((entry) => /^\s*mode\s*[:：]/i.test(entry))
     )
       return at + 1
   }

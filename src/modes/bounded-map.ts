@@ -1,10 +1,10 @@
-/** A map that lets its oldest entry go when it is full: what is watched for days must not grow for days. */
+/** A map that evicts its oldest entry when full, so that long runs use bounded memory. */
 export class BoundedMap<K, V> {
-  readonly #most: number
+  readonly #capacity: number
   readonly #entries = new Map<K, V>()
 
-  constructor(most: number) {
-    this.#most = most
+  constructor(capacity: number) {
+    this.#capacity = capacity
   }
 
   get size(): number {
@@ -15,11 +15,10 @@ export class BoundedMap<K, V> {
     return this.#entries.get(key)
   }
 
-  /** The value that is there, or this one from now on. */
-  keep(key: K, value: V): V {
-    const known = this.#entries.get(key)
-    if (known !== undefined) return known
-    if (this.#entries.size >= this.#most) for (const oldest of this.#entries.keys()) if (this.#entries.delete(oldest)) break
+  getOrInsert(key: K, value: V): V {
+    const existing = this.#entries.get(key)
+    if (existing !== undefined) return existing
+    if (this.#entries.size >= this.#capacity) for (const oldest of this.#entries.keys()) if (this.#entries.delete(oldest)) break
     this.#entries.set(key, value)
     return value
   }

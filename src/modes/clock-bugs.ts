@@ -1,8 +1,8 @@
-/** Known-bad variants of the clocks on the messages. Those belong to every mode, and no machine of a mode knows of them. */
-import { type ClockRule, clockRuleOf } from '../machine/clock-rule.ts'
+/** Adds the known-bad variants of the Lamport clock to a mode. The node runtime implements them, so a mode's machines never see them. */
+import { type ClockBug, clockBugOf } from '../machine/clock-rule.ts'
 import type { BugSpec, Mode } from './mode.ts'
 
-const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockRule })[] = [
+const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
   {
     name: 'merge-without-tick',
     breaks: 'who gets a message takes over the time of the sender, and does not go beyond it',
@@ -15,16 +15,16 @@ const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockRule })[] = [
   },
 ]
 
-/** The mode with these variants beside its own: its machines are sound under them. */
+/** Returns the mode with the clock variants added. Under such a variant its machines get `bug: 'none'`. */
 export function withClockBugs(mode: Mode): Mode {
   const { createNode, createClient, createHelper } = mode
-  const own = <O extends { readonly bug?: string }>(options: O): O =>
-    clockRuleOf(options.bug ?? 'none') === 'none' ? options : { ...options, bug: 'none' }
+  const withoutClockBug = <O extends { readonly bug?: string }>(options: O): O =>
+    clockBugOf(options.bug ?? 'none') === 'none' ? options : { ...options, bug: 'none' }
   return {
     ...mode,
     bugs: [...mode.bugs, ...CLOCK_BUGS],
-    createNode: (options) => createNode.call(mode, own(options)),
-    createClient: (options) => createClient.call(mode, own(options)),
-    ...(createHelper === undefined ? {} : { createHelper: (options) => createHelper.call(mode, own(options)) }),
+    createNode: (options) => createNode.call(mode, withoutClockBug(options)),
+    createClient: (options) => createClient.call(mode, withoutClockBug(options)),
+    ...(createHelper === undefined ? {} : { createHelper: (options) => createHelper.call(mode, withoutClockBug(options)) }),
   }
 }

@@ -1,25 +1,25 @@
-/** The cluster as a mode is told of it: what its nodes said last, and which faults are in force. */
+/** The views of a cluster that a mode receives: the nodes' latest statuses and the active faults. */
 import type { EndpointId, InspectQuery } from '../machine/contract.ts'
 
-/** Settings after presets and defaults, as text, keyed by name; every setting of the mode is there. */
+/** All settings of the mode as text, by name, after defaults and presets are applied. */
 export type Settings = Readonly<Record<string, string>>
 
-/** What the faults in force mean, in the mode's eyes (predicted health). */
+/** The active faults, from which a mode predicts the cluster's health. */
 export interface FaultView {
   readonly members: readonly EndpointId[]
   readonly settings: Settings
-  /** What the nodes themselves said last: a mode whose members or map change reads them there. */
+  /** The nodes' latest statuses. A mode with dynamic membership or a shard map reads them from here. */
   readonly nodes: readonly NodeView[]
-  /** Processes beside the nodes (`Mode.helpers`), of every kind, that are dead, asleep or not back yet. */
+  /** The helpers (`Mode.helpers`) that are dead, paused or still restarting. */
   readonly helpersDown: readonly EndpointId[]
-  /** A node or helper that runs, is awake, and has not lost its disk. */
-  up(id: EndpointId): boolean
-  /** Messages from one reach the other: no fault cuts or holds this direction. */
-  open(from: EndpointId, to: EndpointId): boolean
-  /** Both directions of the link are open. */
-  linked(a: EndpointId, b: EndpointId): boolean
-  /** A delay, loss, rate, clock or disk rule is in force somewhere: a prediction is uncertain. */
-  readonly bent: boolean
+  /** Whether the node or helper is running, is not paused, and has not lost its disk. */
+  isUp(id: EndpointId): boolean
+  /** Whether messages pass in this direction: the link is neither blocked nor held. */
+  isOpen(from: EndpointId, to: EndpointId): boolean
+  /** Whether the link is open in both directions. */
+  isLinked(a: EndpointId, b: EndpointId): boolean
+  /** Whether any link impairment, clock fault or disk fault is active, which makes a prediction uncertain. */
+  readonly isImpaired: boolean
 }
 
 export type HealthState = 'healthy' | 'degraded' | 'unhealthy'
@@ -27,44 +27,43 @@ export type HealthState = 'healthy' | 'degraded' | 'unhealthy'
 export interface PredictedHealth {
   readonly state: HealthState
   readonly uncertain: boolean
-  /** How many more nodes may fail, in the worst choice, before it is unhealthy. */
+  /** Number of further node failures that the cluster survives in the worst case. */
   readonly spare: number
-  /** At most ten words. */
+  /** The reason, in at most ten words. */
   readonly why: string
 }
 
-/** A state that the cluster does not leave by itself. `why` names the command that helps. */
+/** A state from which the cluster cannot recover by itself. `why` names the command that helps. */
 export interface DeadEnd {
   readonly code: string
   readonly why: string
 }
 
-/** A node as the lab sees it from outside: its last status, and whether the process lives. */
+/** A node as the lab sees it: its process state and its latest status. */
 export interface NodeView {
   readonly id: EndpointId
   readonly state: 'live' | 'asleep' | 'dead' | 'restarting'
-  /** The mode's own `inspect({what:'status'})`, or null when none came yet from this incarnation. */
+  /** The node's response to `inspect({what:'status'})`, or null if this incarnation has not reported yet. */
   readonly status: unknown
-  /** How old the status is, in milliseconds. */
   readonly statusAgeMs: number
-  /** Of a node that is dead or starts again: what it said last, while its disk is sure to hold what it spoke of. */
+  /** The last status of a dead or restarting node, as long as its disk is certain to hold that state. */
   readonly lastStatus?: unknown
 }
 
-/** How far a node is that leaves. */
-export interface Departure {
-  /** Nobody needs it any more, and it takes nothing more: its process may end. */
+/** The progress of a node that is leaving the cluster. */
+export interface LeaveProgress {
+  /** Whether the node has handed off everything and accepts nothing new, so that its process may end. */
   readonly done: boolean
-  /** Who has to answer first: those that are to have what it keeps, and members that have not heard that it left. */
+  /** The nodes that it waits for: the recipients of its data, and members that have not yet learned that it left. */
   readonly waitsFor: readonly EndpointId[]
 }
 
-/** What a mode's commands, key subjects and checks may ask of the running cluster. Everything is read; only `operate` changes anything. */
-export interface ClusterPort {
-  /** Now, without asking; `refresh` asks every live node first. */
+/** Read-only access to the running cluster, for a mode's commands, key subjects and live checks. */
+export interface ClusterInspector {
+  /** Returns the cached statuses. `refresh` queries every live node first. */
   nodes(): readonly NodeView[]
   refresh(): Promise<readonly NodeView[]>
   readonly settings: Settings
-  /** The node's own answer; null from one that is not live or does not answer. */
+  /** Queries one node. Resolves to null if the node is not live or does not respond. */
   inspect(node: EndpointId, query: InspectQuery): Promise<unknown>
 }

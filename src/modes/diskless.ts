@@ -1,4 +1,4 @@
-/** What all machines without records on a disk do alike: clients, balancers, and servers that only work. */
+/** Base class of machines that store no records: clients, load balancers and stateless workers. */
 import { unreachable } from '../machine/assert.ts'
 import {
   type Control,
@@ -16,22 +16,21 @@ export abstract class DisklessMachine implements Machine {
   protected readonly timers = new Timers()
   protected output: Output = emptyOutput()
 
-  /** First all that came, in its order; then what is due; then what both of them left to do. */
+  /** Handles the inputs in order, then runs the due timers, then calls `work`. */
   step({ nowUs, inputs }: StepInput): Output {
     this.timers.nowUs = nowUs
-    for (const input of inputs) this.#take(input)
+    for (const input of inputs) this.#dispatch(input)
     this.timers.runDue()
     this.work()
-    const done = this.output
+    const output = this.output
     this.output = emptyOutput()
-    done.deadlineUs = this.deadlineUs
-    return done
+    output.deadlineUs = this.deadlineUs
+    return output
   }
 
   abstract inspect(query: InspectQuery): unknown
 
-  /** `life`: how many it has had, this one included. */
-  protected abstract start(life: number): void
+  protected abstract start(incarnation: number): void
   protected abstract receive(from: EndpointId, message: unknown): void
   protected abstract control(control: Control): void
   protected work(): void {}
@@ -44,7 +43,7 @@ export abstract class DisklessMachine implements Machine {
     return this.timers.deadlineUs
   }
 
-  #take(input: Input): void {
+  #dispatch(input: Input): void {
     switch (input.kind) {
       case 'start':
         this.start(input.incarnation)

@@ -1,73 +1,76 @@
-/** What a mode tells the eye: a node's row, its log, the ring, and the rules that are watched while it runs. Plain data, shown by rooms that know no protocol. */
+/**
+ * Plain data that a mode provides for display: status rows, logs, the ring, shards, tasks and live invariants. The views that render it
+ * know no protocol.
+ */
 import type { EndpointId, MachineEvent } from '../machine/contract.ts'
 import type { NodeView, StatusFact } from './mode.ts'
 
-/** What a node is to the others: `lead` the one that decides, `seek` one that wants to, `plain` one of many, `none` not known. */
-export type Weight = 'lead' | 'seek' | 'plain' | 'none'
+/** A mode-independent class of roles: `lead` a leader, `seek` a candidate, `plain` any other member, `none` unknown. */
+export type RoleClass = 'lead' | 'seek' | 'plain' | 'none'
 
-/** The newest entries of a replicated log, as runs of equal term, oldest first; the first entry of the first run has index `from`. */
+/** The tail of a replicated log, run-length encoded by term, oldest first. The first entry has index `from`. */
 export interface LogStrip {
   readonly from: number
   readonly runs: readonly (readonly [term: number, count: number])[]
   readonly last: number
   readonly commit: number
-  /** Which log, where there are several: entries of two logs have nothing to do with each other. */
+  /** The log's name, if the cluster has several independent logs. */
   readonly name?: string
 }
 
-export interface Face {
-  /** In the mode's words: `leader`, `follower`, `member`; null while nobody knows. */
+export interface NodeStatusRow {
+  /** The mode's name for the role: `leader`, `follower`, `member`; null while unknown. */
   readonly role: string | null
-  readonly weight: Weight
-  /** Columns of the row after the role, always the same ones in the same order: term, last, commit, applied, lag. */
+  readonly weight: RoleClass
+  /** The columns after the role, always in the same order: term, last, commit, applied, lag. */
   readonly facts: readonly StatusFact[]
   readonly strip: LogStrip | null
 }
 
-/** Partitions in ring order: `owners[i]` is the index in `nodes` of the first home of partition i. */
-export interface RingPicture {
+/** Partitions in ring order. `owners[i]` is the index in `nodes` of the first replica of partition i. */
+export interface RingLayout {
   readonly nodes: readonly EndpointId[]
   readonly owners: readonly number[]
 }
 
-/** Parts of the keys in their order, and which group of nodes has each. */
-export interface PartsPicture {
+/** The assignment of shards to replica groups. */
+export interface ShardLayout {
   readonly groups: readonly { readonly name: string; readonly nodes: readonly EndpointId[] }[]
-  /** By part: the index of its group. */
+  /** The index of each shard's group, by shard number. */
   readonly owners: readonly number[]
-  /** Those that still have to move, and the index of the group that gets them. */
+  /** The shards that still have to move, each with the index of its destination group. */
   readonly moving: readonly (readonly [part: number, to: number])[]
 }
 
-/** Work that several nodes do together, cut into tasks. */
-export interface TasksPicture {
-  /** What it is and how far: `count: 3 of 5 tasks done`. */
+/** The progress of a job that is split into tasks. */
+export interface JobProgress {
+  /** A one-line summary: `count: 3 of 5 tasks done`. */
   readonly about: string
-  readonly tasks: readonly TaskPicture[]
+  readonly tasks: readonly TaskProgress[]
 }
 
-export interface TaskPicture {
-  /** `map 3` */
+export interface TaskProgress {
+  /** The task's kind and number: `map 3`. */
   readonly name: string
-  /** `lost`: it was begun or done, and has to run again. */
+  /** `lost`: the task was started or finished, but has to run again. */
   readonly state: 'waits' | 'runs' | 'done' | 'lost'
-  /** The first one first. */
+  /** The task's attempts, oldest first. */
   readonly attempts: readonly (readonly [node: EndpointId, state: 'running' | 'done' | 'lost'])[]
-  /** Nodes that have what it is made from. */
+  /** The nodes that hold the task's input. */
   readonly from: readonly EndpointId[]
 }
 
 export interface InvariantRow {
   readonly name: string
-  /** Null: nothing to judge yet. */
+  /** Whether the invariant has held so far; null if there is nothing to check yet. */
   readonly holds: boolean | null
-  /** The evidence against it, or what was looked at. */
+  /** The evidence of a violation, or a summary of what was checked. */
   readonly why: string
 }
 
-/** Rules judged live, from what nodes report; what was broken once stays broken, with its evidence. Bounded in memory. */
+/** Checks invariants live, from the nodes' reports, in bounded memory. A violation and its evidence are permanent. */
 export interface InvariantWatch {
-  look(nodes: readonly NodeView[]): void
-  hear(node: EndpointId, event: MachineEvent): void
+  checkStatuses(nodes: readonly NodeView[]): void
+  onEvent(node: EndpointId, event: MachineEvent): void
   rows(): readonly InvariantRow[]
 }

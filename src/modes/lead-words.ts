@@ -1,11 +1,11 @@
-/** What people call the node that decides: each mode says its own words. */
-import type { LeadWords, Mode } from './mode.ts'
+/** A mode's names for its leader, followers and terms, with defaults. */
+import type { LeaderLabels, Mode } from './mode.ts'
 
-/** Those that pictures and reports need. */
-export type ShownWords = Pick<LeadWords, 'lead' | 'term'>
+/** The labels that views and reports use. */
+export type DisplayLabels = Pick<LeaderLabels, 'lead' | 'term'>
 
-/** Of a mode that says none, and of runs that were recorded before modes said any. */
-export const USUAL_WORDS: LeadWords = {
+/** Labels for a mode that declares none, and for runs recorded without labels. */
+export const DEFAULT_LEADER_LABELS: LeaderLabels = {
   lead: 'leader',
   follow: 'follower',
   followAll: 'followers',
@@ -13,6 +13,6 @@ export const USUAL_WORDS: LeadWords = {
   event: 'became-leader',
 }
 
-export function leadWordsOf({ led = USUAL_WORDS }: Pick<Mode, 'led'>): LeadWords {
-  return led
+export function leaderLabelsOf({ leaderLabels = DEFAULT_LEADER_LABELS }: Pick<Mode, 'leaderLabels'>): LeaderLabels {
+  return leaderLabels
 }

@@ -1,4 +1,4 @@
-/** Bounds on keys and values, the same in every mode. */
+/** Size limits of keys and values, the same in every mode. */
 export const MAX_KEY_BYTES = 256
 export const MAX_VALUE_BYTES = 65_536
 
@@ -12,16 +12,16 @@ export function utf8Length(text: string): number {
   return bytes
 }
 
-/** Whether it takes no more bytes than these as UTF-8. Most texts are so short that nobody has to count. */
-export function fits(text: string, mostBytes: number): boolean {
-  return 3 * text.length <= mostBytes || (text.length <= mostBytes && utf8Length(text) <= mostBytes)
+/** Whether the text takes at most `maxBytes` as UTF-8. Short texts are accepted without counting. */
+export function fitsInBytes(text: string, maxBytes: number): boolean {
+  return 3 * text.length <= maxBytes || (text.length <= maxBytes && utf8Length(text) <= maxBytes)
 }
 
 export type OperationValue = string | readonly [string | null, string | null] | null
 
-/** The code of what is wrong with an operation before it is ever sent, or null. */
-export function tooLarge(key: string, value: OperationValue): boolean {
-  if (!fits(key, MAX_KEY_BYTES)) return true
+/** Whether the key or a value exceeds its limit. Clients check this before sending. */
+export function isTooLarge(key: string, value: OperationValue): boolean {
+  if (!fitsInBytes(key, MAX_KEY_BYTES)) return true
   const texts = typeof value === 'string' ? [value] : (value ?? [])
-  return texts.some((text) => text !== null && !fits(text, MAX_VALUE_BYTES))
+  return texts.some((text) => text !== null && !fitsInBytes(text, MAX_VALUE_BYTES))
 }

@@ -1,32 +1,32 @@
 /**
- * What a protocol brings to the house: its machines, settings, known-bad variants, health rule, expect subjects and checks.
- * All pure. A new protocol is a folder beside this file with one line in `registry.ts`, and its program in `host/programs/`.
+ * The plug-in interface of a protocol: its machines, settings, known-bad variants, health prediction, `expect` subjects and checks. All
+ * members are pure. A mode is a folder in `modes/` with a `process-main.ts`, and a line in `modes/registry.ts`.
  */
 import type { EndpointId, Machine } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import type { Situation } from '../machine/situations.ts'
-import type { ClusterPort, DeadEnd, Departure, FaultView, NodeView, PredictedHealth, Settings } from './cluster-seen.ts'
-import type { Face, InvariantWatch, PartsPicture, RingPicture, TasksPicture } from './face.ts'
+import type { ClusterInspector, DeadEnd, FaultView, LeaveProgress, NodeView, PredictedHealth, Settings } from './cluster-seen.ts'
+import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from './face.ts'
 import type {
   ClusterCommandSpec,
   DataCommandSpec,
   DataOptionSpec,
+  GlossaryEntry,
   KeySubjectSpec,
   LiveCheckSpec,
-  ModeCommandSpec,
   SubjectSpec,
-  Term,
+  ViewCommandSpec,
 } from './own-words.ts'
 
 export type * from './cluster-seen.ts'
 export type * from './own-words.ts'
 
-/** A setting as front matter, `--flag` and `set` write it: one kebab-case word and a text value. */
+/** Declares a setting, which front matter, a `--flag` or `set` gives as a kebab-case name and a text value. */
 export interface SettingSpec {
   readonly name: string
   /**
-   * `groups`: lists of nodes parted by slashes, `n1,n2/n3,n4,n5`, or one of the choices. `nodes` too may be one of the choices. `counts` and
-   * `durations`: one for each node, in their order, `3,1`; the last one is for all others.
+   * The value's syntax. `groups`: node lists separated by slashes, `n1,n2/n3,n4,n5`. `groups` and `nodes` also accept one of `choices`.
+   * `counts` and `durations`: one value per node, `3,1`; the last applies to all remaining nodes.
    */
   readonly kind:
     | 'on-off'
@@ -39,38 +39,38 @@ export interface SettingSpec {
     | 'groups'
     | 'counts'
     | 'durations'
-    /** Anything: `Mode.refuse` reads it, and says what is wrong. */
+    /** Free text, which `Mode.validateSettings` checks. */
     | 'text'
   readonly choices?: readonly string[]
-  /** A word that may stand in the place of a number or a duration: `off`. */
-  readonly word?: string
-  readonly fallback: string
-  /** The least a count may be, where that is not 1. */
+  /** A word that is accepted instead of a number or duration: `off`. */
+  readonly keyword?: string
+  readonly defaultValue: string
+  /** The minimum of a count. Default 1. */
   readonly min?: number
-  /** The most a count may be, or a size in bytes, where less than anyone might want is too much. */
+  /** The maximum of a count, or of a size in bytes. */
   readonly max?: number
-  /** `set NAME=VALUE` may change it on a running cluster. */
+  /** Whether `set NAME=VALUE` may change the setting on a running cluster. */
   readonly live: boolean
-  /** What the disks hold depends on it: a cluster that goes on from an earlier run keeps it. */
-  readonly stored?: true
-  /** Clients go by it, and nodes need not know it. */
-  readonly ofClients?: true
-  /** Choices that other modes have, and why this one has not. */
-  readonly elsewhere?: Readonly<Record<string, string>>
+  /** Whether stored data depends on the setting, so that a resumed cluster must keep its value. */
+  readonly fixedOnResume?: true
+  /** Whether only clients use the setting. */
+  readonly clientOnly?: true
+  /** Choices that only other modes offer, each with the reason why this mode does not. */
+  readonly unsupportedChoices?: Readonly<Record<string, string>>
   /** One line for `help settings`. */
   readonly help: string
 }
 
-/** A named switch that breaks one rule, so that a check can prove it bites. Never on by default. */
+/** A known-bad variant: a switch that breaks one rule of the protocol, to prove that a check detects it. Never on by default. */
 export interface BugSpec {
   readonly name: string
   readonly breaks: string
   readonly caughtBy: string
 }
 
-export interface NodeRoleOptions {
+export interface NodeMachineOptions {
   readonly id: EndpointId
-  /** The nodes of the first configuration. This one is among them, unless it was started to join a cluster that runs. */
+  /** The initial members. This node is among them unless it joins a running cluster. */
   readonly members: readonly EndpointId[]
   readonly settings: Settings
   /** `none` or the name of a BugSpec. */
@@ -80,25 +80,27 @@ export interface NodeRoleOptions {
 
 /** A kind of process that a mode runs beside its nodes: a load balancer, a monitor. */
 export interface HelperKind {
-  /** Their names begin with it: `b` of `b0`. Any letter but `n` of nodes, `c` and `l` of clients, and `p` of the probe. */
+  /** The first letter of the helpers' ids: `b` for `b0`. Must not be `n` (nodes), `c` or `l` (clients), or `p` (the probe). */
   readonly letter: string
-  /** `load balancer` */
+  /** The display name: `load balancer`. */
   readonly name: string
-  /** It writes to a disk, and finds that again when it starts. */
-  readonly disk?: true
-  /** Clients reach the nodes through it: without it nobody is served. */
-  readonly inPath?: true
-  /** There may be several, and clients go to another one when one is silent. Left out of one without a disk: it is in no simulated fault. */
-  readonly several?: true
-  /** It starts with the nodes that the cluster has now, not the first ones, and gets the control `nodes` when they change. */
-  readonly followsNodes?: true
+  /** Whether the helper has a disk that survives restarts. */
+  readonly hasDisk?: true
+  /** Whether clients reach the nodes through this helper, so that its failure stops all service. */
+  readonly inRequestPath?: true
+  /**
+   * Whether several instances may run, with clients failing over between them. The simulator injects no faults into a helper that is
+   * neither redundant nor has a disk.
+   */
+  readonly redundant?: true
+  /** Whether the helper starts with the current nodes rather than the initial ones, and receives the control `nodes` when they change. */
+  readonly tracksNodes?: true
 }
 
-export interface HelperRoleOptions {
-  /** `b0` */
+export interface HelperMachineOptions {
   readonly id: EndpointId
   readonly nodes: readonly EndpointId[]
-  /** All that the settings want, this one among them. */
+  /** All helpers of the cluster, including this one. */
   readonly helpers: readonly EndpointId[]
   readonly settings: Settings
   /** `none` or the name of a BugSpec. */
@@ -106,166 +108,174 @@ export interface HelperRoleOptions {
   readonly random: Random
 }
 
-export interface ClientRoleOptions {
+export interface ClientMachineOptions {
   readonly id: EndpointId
   readonly nodes: readonly EndpointId[]
   readonly settings: Settings
   readonly random: Random
-  /** `none` or the name of a BugSpec, for modes whose clients follow rules too; left out: none. */
+  /** `none` (the default) or the name of a BugSpec, for variants that affect the client. */
   readonly bug?: string
 }
 
-/** The few facts that the status line and the views show, whatever the mode. */
-export interface Summary {
+/** The mode-independent facts that the status line and the views show. */
+export interface ClusterSummary {
   readonly leader: EndpointId | null
-  /** In which it leads, though others may be campaigning in a later one; the highest where nobody leads. */
+  /** The leader's term, even if others are campaigning in a later one. Without a leader, the highest term. */
   readonly term: number | null
-  /** What the nodes themselves say is not whole. */
-  readonly concern: Concern
-  /** What stands on the status line in place of leader and term, in a mode that has none: `hints 3`. */
+  /** Any problem that the nodes' own statuses reveal. */
+  readonly concern: HealthConcern
+  /** Facts for the status line of a leaderless mode, shown instead of leader and term: `hints 3`. */
   readonly facts?: readonly StatusFact[]
-  /** How many nodes may fail of those that belong now; left out where `Mode.tolerates` has said it once and for all. */
+  /** Number of current members that may fail. Omitted if `Mode.faultTolerance` applies. */
   readonly tolerates?: number
 }
 
 export interface StatusFact {
   readonly name: string
   readonly value: string
-  /** Worth a second look. */
+  /** Whether to highlight the value as a warning. */
   readonly warn?: true
 }
 
-/** What a mode calls the node that decides, where there is one. */
-export interface LeadWords {
-  /** `leader`, `primary`. It is a set of nodes (`kill primary`) and a subject (`expect primary = n2`) too. */
+/** A leader-based mode's names for its roles. */
+export interface LeaderLabels {
+  /** The leader's role: `leader`, `primary`. Also usable as a node set (`kill primary`) and a subject (`expect primary = n2`). */
   readonly lead: string
-  /** One that does not decide, as a set: `follower`, `backup`; and all of them: `followers`, `backups`. */
+  /** The node set of one non-leader: `follower`, `backup`. `followAll` names all of them: `followers`, `backups`. */
   readonly follow: string
   readonly followAll: string
-  /** What grows with each change of the one that decides: `term`, `epoch`. */
+  /** The counter that increases with each change of leader: `term`, `epoch`. */
   readonly term: string
-  /** The type of the event by which a node says that it decides from now on. */
+  /** The type of the event by which a node announces that it has become leader. */
   readonly event: string
 }
 
-/** What the screen teaches of the mode: at the prompt until the first fault, and in help. */
-export interface Banner {
-  /** What the servers are to each other, after their number: `agree on one store`. */
+/** The mode's introduction, shown in help and at the prompt until the first fault. */
+export interface ModeBanner {
+  /** Completes the phrase "5 servers …": `agree on one store`. */
   readonly claim: string
-  /** Three commands to try: a write, a fault, and the read of what was written. */
+  /** Three commands to try: a write, a fault, and a read of the written key. */
   readonly tries: readonly string[]
-  /** Both sides of a cut go on by themselves, and what each wrote is seen when they meet again. */
+  /** Whether both sides of a network partition keep accepting writes, which become visible after it heals. */
   readonly partsApart?: true
-  /** What the nodes keep, by which the view of it is called: `log`, `ring`; and what that view shows. */
-  readonly keeps?: Term
+  /** The name of the mode's main view (`log`, `ring`), and what that view shows. */
+  readonly keeps?: GlossaryEntry
 }
 
-/** `none`: whole. `degraded`: not whole, and why. `unclear`: nobody can say now (between two leaders), so what was, stays. At most ten words. */
-export type Concern =
-  /** `settling`: why nodes may be silent although nothing is missing. */
+/**
+ * The health that the nodes' statuses imply. `none`: healthy. `unclear`: undecidable for now, as during an election, so the previous state
+ * is kept. `why` has at most ten words.
+ */
+export type HealthConcern =
+  /** `settling` explains why nodes may not respond yet although none is missing. */
   | { readonly kind: 'none'; readonly settling?: string }
-  /** `nodes`: those that are missing. When others are silent too, they are the reason. */
+  /** `nodes` lists the missing nodes, which are blamed if others do not respond either. */
   | { readonly kind: 'degraded' | 'unclear'; readonly why: string; readonly nodes?: readonly EndpointId[] }
 
-export type ReadsFrom = 'lead' | 'one' | 'several'
+export type ReadSource = 'lead' | 'one' | 'several'
 
 export interface Mode {
   readonly name: string
   readonly settings: readonly SettingSpec[]
   readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>
-  /** How many nodes start unless said; 5 if left out. */
-  readonly usualNodes?: number
-  readonly banner?: Banner
-  /** Left out where no node decides for the others. */
-  readonly led?: LeadWords
-  /** The protocol's own words, in the order in which one would learn them. */
-  readonly glossary?: readonly Term[]
+  /** Default 5. */
+  readonly defaultNodeCount?: number
+  readonly banner?: ModeBanner
+  /** The names of the roles. Omitted in a leaderless mode. */
+  readonly leaderLabels?: LeaderLabels
+  /** The protocol's terms, in teaching order. */
+  readonly glossary?: readonly GlossaryEntry[]
   readonly bugs: readonly BugSpec[]
-  /** The rare situations that its code handles. `sim --coverage` fails if one of them never occurs. */
+  /** The rare situations that the mode's code handles. `sim --coverage` fails if one of them never occurs. */
   readonly situations?: readonly Situation[]
-  /** Half of what V8 may keep in a node for objects that die young, in MB; 1 unless said. */
-  readonly youngMb?: number
-  /** Operations its clients understand. */
+  /** V8's semi-space size (half of the young generation) in a node process, in MB. Default 1. */
+  readonly semiSpaceMb?: number
+  /** The operations that the mode's clients support. */
   readonly operations: readonly string[]
-  /** Why it does not have an operation, or another word, that another mode has, and what to do instead; by that word. */
+  /** Operations and keywords that only other modes have, each with the reason and an alternative. */
   readonly unsupported?: Readonly<Record<string, string>>
-  /** A node that lost its disk gets back from the others what it held, and counts at once. */
-  readonly refills?: true
-  /** Elsewhere: whether one that lost its disk counts again, by its own status; a helper with a disk too. Left out where it never does. */
-  remembers?(status: unknown): boolean
+  /** Whether a node that lost its disk counts towards quorums at once, and gets its data back from the others. */
+  readonly refillsAfterDiskLoss?: true
   /**
-   * Who belongs to the cluster stands in its log: whoever leads sees to it, and who joins gets the log before it counts. Left out where a
-   * node that comes or goes is asked itself.
+   * Without `refillsAfterDiskLoss`: whether this status shows that a wiped node or helper counts towards quorums again. Omitted if it never
+   * does.
    */
-  readonly logsMembers?: true
-  /** Who belongs to the cluster now, by what the nodes say; null while nobody can tell. Left out where every node does. */
+  hasRecoveredFromDiskLoss?(status: unknown): boolean
+  /**
+   * Whether membership changes are entries in the replicated log: the leader handles them, and a new node catches up before it votes.
+   * Otherwise the request goes to the joining or leaving node.
+   */
+  readonly membershipInLog?: true
+  /** Returns the current members according to the nodes' statuses, or null while unknown. Omitted if every node is a member. */
   membership?(nodes: readonly NodeView[]): { readonly members: readonly EndpointId[]; readonly voters: readonly EndpointId[] } | null
-  createNode(options: NodeRoleOptions): Machine
-  createClient(options: ClientRoleOptions): Machine
-  /** The kinds of processes beside the nodes that the mode may have. */
+  createNode(options: NodeMachineOptions): Machine
+  createClient(options: ClientMachineOptions): Machine
+  /** The kinds of helper process that the mode can run beside its nodes. */
   readonly helperKinds?: readonly HelperKind[]
-  /** The replica groups that these nodes form, by name (`g1`). Each name is a set of nodes in commands. */
+  /** Returns the replica groups that these nodes form, by name (`g1`). Commands accept each name as a node set. */
   groups?(nodes: readonly EndpointId[], settings: Settings): ReadonlyMap<string, readonly EndpointId[]>
-  /** Processes beside the nodes that these settings want: `b0`, a load balancer. None if left out. */
+  /** Returns the helpers that these settings require, such as the load balancer `b0`. Default: none. */
   helpers?(settings: Settings): readonly EndpointId[]
-  createHelper?(options: HelperRoleOptions): Machine
-  /** Why a cluster of this many nodes cannot have these settings, each of which is right alone: `n=7 is more than 5 nodes`; null if it can. */
-  refuse?(settings: Settings, nodes: number): string | null
-  /** The mode itself writes this key, with operations that no history has. Reads of it are recorded, but no check judges them. */
+  createHelper?(options: HelperMachineOptions): Machine
+  /** Checks the combination of settings and cluster size. Returns an error message (`n=7 is more than 5 nodes`), or null if it is valid. */
+  validateSettings?(settings: Settings, nodes: number): string | null
+  /** Whether the mode itself writes this key, outside any history. Reads of such a key are recorded but not checked. */
   isInternalKey?(key: string, settings: Settings): boolean
-  /** The key of the probe's next question: whatever it is asked about, it is one that nobody writes. PROBE_KEY if left out. */
+  /** Returns the key for the health probe's next read, which must be a key that is never written. Default: PROBE_KEY. */
   probeKey?(turn: number, settings: Settings): string
-  predict(view: FaultView): PredictedHealth
+  predictHealth(view: FaultView): PredictedHealth
   /**
-   * What lost disks leave broken after `recover` has undone every fault; null if the cluster heals by itself. In `view` only the processes that
-   * lost their disks are down. Left out: the data are gone if `predict` says unhealthy.
+   * Returns what lost disks leave broken after `recover` has undone all faults, or null if the cluster heals by itself. In `view`, only the
+   * wiped processes are down. Default: the data is lost if `predictHealth` returns unhealthy.
    */
-  deadEnd?(view: FaultView, helpers: readonly NodeView[]): DeadEnd | null
-  /** Under these settings it may take this long until what is predicted shows: some elections. Milliseconds; nothing: no time worth naming. */
-  settlesMs?(settings: Settings): number
-  /** A machine that stands still for so long can make nodes elect another leader. Milliseconds; left out where nobody is elected. */
-  silenceMs?(settings: Settings): number
+  findDeadEnd?(view: FaultView, helpers: readonly NodeView[]): DeadEnd | null
+  /**
+   * Returns how long the cluster may take to reach its predicted health, such as a few election timeouts. Omitted if that time is
+   * negligible.
+   */
+  settleTimeMs?(settings: Settings): number
+  /** Returns how long a stall of the host must last to trigger a leader change. Omitted in a mode without elections. */
+  failureTimeoutMs?(settings: Settings): number
   readonly subjects: readonly SubjectSpec[]
   readonly keySubjects?: readonly KeySubjectSpec[]
-  readonly commands?: readonly ModeCommandSpec[]
+  readonly viewCommands?: readonly ViewCommandSpec[]
   readonly liveChecks?: readonly LiveCheckSpec[]
-  /** Operations on data that no other mode has. They are among its `operations` too. */
+  /** Mode-specific data operations. They must be listed in `operations` too. */
   readonly dataCommands?: readonly DataCommandSpec[]
-  /** Operations that change the cluster and no data. They are among its `operations` too. */
+  /** Administrative operations, which change the cluster but no data. They must be listed in `operations` too. */
   readonly clusterCommands?: readonly ClusterCommandSpec[]
-  /** Operations of its own that a load can ask, and how often it does when nobody says. Left out: those on keys alone. */
+  /** The mode-specific operations that a load can issue, with their default weights. Default: key operations only. */
   readonly loadMix?: Readonly<Record<string, number>>
-  /** The options its data commands have beside the common ones, and the operations that take them. */
+  /** Mode-specific options of the data commands. */
   readonly dataOptions?: readonly DataOptionSpec[]
-  /** How far a node is that leaves, from its status; null for one that does not. Left out where none can leave. */
-  departure?(status: unknown): Departure | null
-  /** The nodes that keep a key, first the one that coordinates, and those that stand in for one of them now. */
-  homes?(port: ClusterPort, key: string): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] }
-  /** Keys that were written last, or all that there are, in the nodes' own words: a history that was cut off does not name them. */
-  newestKeys?(port: ClusterPort): Promise<readonly string[]>
-  /**
-   * Whose copy of a key a client gets when it reads: that of the node that leads, that of any one node, or what several have together. Left out where
-   * nodes keep no keys.
-   */
-  readsFrom?(settings: Settings): ReadsFrom
-  /** What a node has counted in its own words since it started, by name, from its status: shown by `metrics`, asked by `metric(NAME)`. */
+  /** Returns a leaving node's progress from its status, or null if it is not leaving. Omitted if nodes cannot leave. */
+  leaveProgress?(status: unknown): LeaveProgress | null
+  /** Returns a key's preference list, coordinator first, and the fallback nodes that currently replace some of its replicas. */
+  homes?(cluster: ClusterInspector, key: string): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] }
+  /** Returns the most recently written keys, or all keys, from the nodes' own state. A truncated history may not name them. */
+  recentKeys?(cluster: ClusterInspector): Promise<readonly string[]>
+  /** Returns whose copy serves a read: the leader's, any one node's, or the merge of several. Omitted if the nodes store no keys. */
+  readSource?(settings: Settings): ReadSource
+  /** Extracts a node's mode-specific counters from its status, for `metrics` and `metric(NAME)`. They count from the node's start. */
   counters?(status: unknown): Readonly<Record<string, number>>
-  /** Without settings, facts that depend on them are left out. */
-  summarize(nodes: readonly NodeView[], settings?: Settings): Summary
-  /** How a node stands in its row, from what it said last; `nodes` are all, for what only shows beside the others (lag). Left out: only its process shows. */
-  face?(node: NodeView, nodes: readonly NodeView[], settings: Settings): Face
-  /** f: how many of so many nodes may fail. Left out where that depends on which. */
-  tolerates?(nodes: number): number
-  /** Who owns which part of the keys, by the newest map that anybody has. Left out where there are no parts. */
-  ring?(nodes: readonly NodeView[], settings: Settings): RingPicture | null
-  /** The same where groups of nodes have the parts. `all`: helpers are among them. */
-  parts?(all: readonly NodeView[], settings: Settings): PartsPicture | null
-  /** Work that nodes do together, in tasks. `all`: helpers are among them. */
-  tasks?(all: readonly NodeView[]): TasksPicture | null
-  /** A fresh watch over the rules that hold at every moment. */
-  watch?(settings: Settings): InvariantWatch
-  /** One line for people, or null for an event that only views use. `node` is who said it. */
-  describe(node: EndpointId, event: { readonly type: string; readonly [field: string]: unknown }): string | null
-  /** Names of the checks that end every lab of this mode. */
-  readonly checks: readonly string[]
+  /** Summarizes the nodes' statuses. Without `settings`, facts that depend on them are omitted. */
+  summarize(nodes: readonly NodeView[], settings?: Settings): ClusterSummary
+  /**
+   * Builds a node's status row. `nodes` provides the others, for relative values such as lag. If omitted, only the process state is shown.
+   */
+  statusRow?(node: NodeView, nodes: readonly NodeView[], settings: Settings): NodeStatusRow
+  /** Returns f, the number of failures that a cluster of this size tolerates. Omitted if that depends on which nodes fail. */
+  faultTolerance?(nodes: number): number
+  /** Returns the owners of the ring's partitions, according to the newest ring that any node has. Omitted in a mode without a ring. */
+  ringLayout?(nodes: readonly NodeView[], settings: Settings): RingLayout | null
+  /** Returns the assignment of shards to replica groups. `processes` includes the helpers. */
+  shardLayout?(processes: readonly NodeView[], settings: Settings): ShardLayout | null
+  /** Returns the state of the current job's tasks. `processes` includes the helpers. */
+  jobProgress?(processes: readonly NodeView[]): JobProgress | null
+  /** Creates a live checker of the mode's invariants. */
+  createInvariantWatch?(settings: Settings): InvariantWatch
+  /** Formats an event of `node` as one line for the user, or returns null for an event that only views use. */
+  describeEvent(node: EndpointId, event: { readonly type: string; readonly [field: string]: unknown }): string | null
+  /** Names of the checks that run at the end of every lab in this mode. */
+  readonly finalChecks: readonly string[]
 }

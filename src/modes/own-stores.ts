@@ -1,36 +1,36 @@
 /**
- * Stores that only one mode has, beside those that modes share: which operations ask them, and how their checks judge what clients were told. Histories
- * and checks know them from here alone. A new one is a line at the end.
+ * The registry of mode-specific stores, such as tables: their operations and their checkers. The history and checker code knows them only
+ * through this list.
  */
-import type { Facts } from '../machine/contract.ts'
+import type { ResultFacts } from '../machine/contract.ts'
 import { tables } from './sharded/tables/judge.ts'
 
-export interface OwnStore {
-  /** `tables`. Its check has the same name. */
+export interface ModeStore {
+  /** The name of the store and of its check: `tables`. */
   readonly name: string
-  /** What the check says when it says valid. */
+  /** The guarantee that a valid verdict of the check stands for. */
   readonly help: string
   readonly operations: readonly string[]
-  /** The operation that shows one thing whole, such as a table. The lab asks for each thing once more before the check judges. */
-  readonly look: string
-  /** The code of an answer that there is no such thing. */
-  readonly absent: string
-  /** Whether such an operation asked this store: other systems have an insert too. */
-  isAsked(event: { readonly key: string | null; readonly error?: string; readonly facts?: Facts }): boolean
-  /** Of one thing: all that was asked, in order. */
-  judge(operations: readonly ToldOperation[]): StoreVerdict
+  /** The operation that reads a whole object, such as a table. The lab issues it once more for each object before the check. */
+  readonly readAllOperation: string
+  /** The error code for an object that does not exist. */
+  readonly notFoundCode: string
+  /** Whether this history event addressed this store. The operation name is not enough: other systems have an `insert` too. */
+  matches(event: { readonly key: string | null; readonly error?: string; readonly facts?: ResultFacts }): boolean
+  /** Checks all operations on one object, given in history order. */
+  check(operations: readonly RecordedOperation[]): StoreVerdict
 }
 
-/** An operation as a history has it. */
-export interface ToldOperation {
+/** An operation and its outcome, as recorded in a history. */
+export interface RecordedOperation {
   readonly f: string
   readonly key: string
-  /** Who asked, as people read it. */
-  readonly who: string
+  /** The display name of the client. */
+  readonly client: string
   readonly value: string
   readonly outcome: 'ok' | 'fail' | 'info'
-  readonly facts: Facts | undefined
-  /** Positions in the history. Infinity: the outcome is unknown. */
+  readonly facts: ResultFacts | undefined
+  /** Positions of the invocation and the completion in the history. `end` is Infinity if the outcome is unknown. */
   readonly begin: number
   readonly end: number
 }
@@ -38,15 +38,15 @@ export interface ToldOperation {
 export interface StoreVerdict {
   readonly verdict: 'valid' | 'invalid' | 'unknown'
   readonly why: string
-  /** What shows a violation. */
-  readonly shown: readonly ToldOperation[]
+  /** The operations that show the violation. */
+  readonly witness: readonly RecordedOperation[]
 }
 
-export const ownStores: readonly OwnStore[] = [tables]
+export const modeStores: readonly ModeStore[] = [tables]
 
-const byOperation = new Map(ownStores.flatMap((store) => store.operations.map((f) => [f, store] as const)))
+const byOperation = new Map(modeStores.flatMap((store) => store.operations.map((f) => [f, store] as const)))
 
-/** Null for an operation of any other store. */
-export function ownStoreOf(f: string): OwnStore | null {
+/** Returns null if the operation belongs to no mode-specific store. */
+export function modeStoreOf(f: string): ModeStore | null {
   return byOperation.get(f) ?? null
 }

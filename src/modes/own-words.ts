@@ -1,115 +1,121 @@
-/** What a mode adds to the language of the lab: commands, subjects, checks and words. */
+/** A mode's extensions to the lab language: commands, `expect` subjects, live checks and glossary entries. */
 import type { EndpointId } from '../machine/contract.ts'
-import type { ClusterPort, NodeView, Settings } from './cluster-seen.ts'
+import type { ClusterInspector, NodeView, Settings } from './cluster-seen.ts'
 
-/** A fact that `expect` and node sets can ask about, computed from the nodes' statuses. */
+/** A value that `expect` and node sets can query, computed from the nodes' statuses. */
 export interface SubjectSpec {
   readonly name: string
-  /** `none`: `leader = n3`; `node`: `role(n3)`. */
+  /** Whether the subject takes an argument: `none` as in `leader = n3`, or `node` as in `role(n3)`. */
   readonly args: 'none' | 'node'
   readonly help: string
-  /** Seldom of interest: the table of `nodes` leaves it out. */
-  readonly aside?: true
-  /** It is about the processes beside the nodes, which are among those that it is told. */
-  readonly ofHelpers?: true
-  /** The fact's value now, null for "none" or unknown. Node names, numbers and words as text or number. */
+  /** Whether the table of the `nodes` command omits this subject. */
+  readonly hiddenInTable?: true
+  /** Whether the subject concerns helpers, so that `read` receives their statuses too. */
+  readonly includesHelpers?: true
+  /** Returns the current value, or null for "none" or unknown. */
   read(nodes: readonly NodeView[], node: EndpointId | null): string | number | null
 }
 
-/** A subject about a key, which has to be asked of the nodes: `siblings(cart)`. */
+/** An `expect` subject about a key, which requires querying the nodes: `siblings(cart)`. */
 export interface KeySubjectSpec {
   readonly name: string
   readonly help: string
-  read(port: ClusterPort, key: string): Promise<string | number | null>
+  read(cluster: ClusterInspector, key: string): Promise<string | number | null>
 }
 
-/** What the argument of a mode's command is. */
-export interface ModeArg {
+/** An argument of a view command. */
+export interface ViewCommandArg {
   readonly name: string
   readonly kind: 'key' | 'nodes' | 'count' | 'word'
   readonly optional?: true
 }
 
-/** A command of the mode that only looks: `ring city`, `hints`, `merkle n1 n2`. The language checks its arguments. */
-export interface ModeCommandSpec {
+/** A read-only command of a mode: `ring city`, `hints`, `merkle n1 n2`. The lab language validates its arguments. */
+export interface ViewCommandSpec {
   readonly name: string
   readonly usage: readonly string[]
   readonly help: string
-  /** Lines that parse in a five-node cluster. */
+  /** Example lines, which must parse in a five-node cluster. */
   readonly examples: readonly string[]
-  readonly args: readonly ModeArg[]
-  /** Arguments by name; node sets as their nodes. The answer's lines, or why it cannot be answered (nothing changed). */
-  run(port: ClusterPort, args: Readonly<Record<string, string | number | readonly EndpointId[]>>): Promise<ModeAnswer>
+  readonly args: readonly ViewCommandArg[]
+  /** Runs the command and returns its output lines or an error. `args` is keyed by name, with node sets already resolved. */
+  run(cluster: ClusterInspector, args: Readonly<Record<string, string | number | readonly EndpointId[]>>): Promise<ViewCommandResult>
 }
 
-export type ModeAnswer =
+export type ViewCommandResult =
   | { readonly ok: true; readonly lines: readonly string[] }
-  /** `code`: it was asked and failed; null: refused, it cannot apply now. */
+  /** `code` is the error code of a failed query, or null if the command does not apply now. */
   | { readonly ok: false; readonly code: string | null; readonly why: string }
 
-/** A check that asks the cluster itself rather than the history: `converged`, `placement`. */
+/** A check that inspects the running cluster rather than the history: `converged`, `placement`. */
 export interface LiveCheckSpec {
   readonly name: string
   readonly help: string
-  /** How long it may take until it is so, once every fault is gone. Milliseconds. */
+  /** Returns how long the condition may take to hold after all faults have ended. */
   withinMs(settings: Settings, nodes: number): number
-  /** Whether it is so now; `why` says what is not, naming node and key, or what was looked at. `equalNow`: all copies are equal, but not for long enough. */
-  look(port: ClusterPort): Promise<{ readonly holds: boolean; readonly why: string; readonly equalNow?: true }>
+  /**
+   * Tests the condition now. `why` names the offending node and key, or what was checked. `equalNow`: all replicas are equal, but not yet
+   * for long enough.
+   */
+  evaluate(cluster: ClusterInspector): Promise<{ readonly holds: boolean; readonly why: string; readonly equalNow?: true }>
 }
 
-/** An operation on data that only this mode has. The language makes a command of it, like `put` and `get`, from nothing but this. */
+/** Declares a mode-specific data operation, from which the lab language derives a command like `put` and `get`. */
 export interface DataCommandSpec {
-  /** The operation, as its clients know it. */
+  /** The operation's name, which clients receive as `Operation.f`. */
   readonly name: string
-  /** The first argument is the key. */
+  /** Usage lines. The first argument is the key. */
   readonly usage: readonly string[]
   readonly help: string
-  /** Lines that parse in a five-node cluster. */
+  /** Example lines, which must parse in a five-node cluster. */
   readonly examples: readonly string[]
-  /** What the operation's value is: a text after the key, words, or the duration of the option `for`. Left out: it has none. */
-  readonly value?: /** `label`: the word that stands before the value in answers; it may be typed too. */
+  /**
+   * The source of the operation's value: a text after the key, free-form words, or the duration in the option `for`. Omitted if there is no
+   * value.
+   */
+  readonly value?: /** `label` precedes the value in results, and may be typed too. */
     | { readonly kind: 'text'; readonly label?: string }
-    /** Any number of words after the key, with `name=value` among them. The mode reads them, as one text in which quotes stay. */
+    /** Any number of words after the key, including `name=value`. The mode receives them as one text, with quotes preserved. */
     | { readonly kind: 'words' }
-    | { readonly kind: 'for'; readonly fallback: string; readonly help: string }
+    | { readonly kind: 'for'; readonly defaultValue: string; readonly help: string }
 }
 
 export interface DataOptionSpec {
   readonly name: string
-  /** `flag` stands alone, without a value: `blind`. */
+  /** A `flag` takes no value: `blind`. */
   readonly kind: 'count' | 'choice' | 'flag' | 'text'
   readonly choices?: readonly string[]
   readonly help: string
   readonly operations: readonly string[]
-  /** An operation with this option may take so long, unless `timeout` says otherwise. */
+  /** The default timeout of an operation that has this option. */
   readonly timeoutMs?: number
 }
 
-/** An operation that changes the cluster and no data: `promote n2`. A client sends it over the network as it sends a put, so a cut can stop it. */
+/** An administrative operation, such as `promote n2`. A client sends it over the network like a put, so a partition can block it. */
 export interface ClusterCommandSpec {
-  /** The operation, as the mode's clients know it; the node, or the first word, is its key. */
+  /** The operation's name, which clients receive as `Operation.f`. The first argument becomes its key. */
   readonly name: string
-  /** `promote S`: it takes one node, unless `words` says otherwise. */
+  /** Usage lines: `promote S`. The command takes one node, unless `argumentHints` is given. */
   readonly usage: readonly string[]
   readonly help: string
-  /** Lines that parse in a five-node cluster. */
+  /** Example lines, which must parse in a five-node cluster. */
   readonly examples: readonly string[]
-  /** It may be called by the name of a data command too, where the only word behind that is like this: `add g3`. */
-  readonly alias?: { readonly command: string; readonly like: RegExp }
-  /** What it takes in the place of a node, for people who leave it out: `a part like p7`, `a group like g2`. One or two words. */
-  readonly words?: readonly string[]
-  /** Why these words can never be right, whatever state the cluster is in; null if they can. Nobody is asked then. */
-  refuse?(words: readonly string[]): string | null
-  /** Servers that must be started first, given those that the cluster has: `n7 n8 n9` for `add g3`. */
-  newServers?(first: string, nodes: readonly EndpointId[], settings: Settings): readonly EndpointId[]
-  /** What is said when it is done: `n2 is the primary`. */
-  done(first: string, second: string): string
-  /** The client's reason for a timeout is shown in place of `no answer in 3s`. */
+  /** A data command that also invokes this one, if its only argument matches the pattern: `add g3`. */
+  readonly alias?: { readonly command: string; readonly pattern: RegExp }
+  /** Describes the one or two arguments that the command takes instead of a node, for usage errors: `a group like g2`. */
+  readonly argumentHints?: readonly string[]
+  /** Returns an error message if the arguments are invalid in every cluster state, or null. Invalid commands are not sent. */
+  validate?(args: readonly string[]): string | null
+  /** Returns the nodes that must be started before the command, given the existing ones: `n7 n8 n9` for `add g3`. */
+  nodesToStart?(first: string, nodes: readonly EndpointId[], settings: Settings): readonly EndpointId[]
+  /** Returns the message shown on success: `n2 is the primary`. */
+  formatSuccess(first: string, second: string): string
+  /** Whether to show the client's own reason for a timeout instead of `no answer in 3s`. */
   readonly explainsTimeout?: true
 }
 
-/** A word of the field that the screen uses, in one plain sentence or two: `help term`. */
-export interface Term {
+/** A technical term with a definition of one or two sentences, as `help term` shows it. */
+export interface GlossaryEntry {
   readonly word: string
   readonly means: string
 }

@@ -1,68 +1,68 @@
 /**
- * A map that knows in which order its keys were set last. A plain Map knows that too, if each key is deleted before it is set. But then V8 builds
- * its table anew again and again, and each old table keeps the next one alive.
+ * A map ordered by the time each key was last set. Deleting and re-inserting in a plain Map gives the same order, but makes V8 rebuild its
+ * table repeatedly, and each old table keeps the next one alive.
  */
 
-interface Link<K, V> {
+interface ListEntry<K, V> {
   readonly key: K
   value: V
-  older: Link<K, V> | null
-  newer: Link<K, V> | null
+  older: ListEntry<K, V> | null
+  newer: ListEntry<K, V> | null
 }
 
-export class RecentMap<K, V> {
-  readonly #links = new Map<K, Link<K, V>>()
-  #oldest: Link<K, V> | null = null
-  #newest: Link<K, V> | null = null
+export class RecencyMap<K, V> {
+  readonly #entries = new Map<K, ListEntry<K, V>>()
+  #oldest: ListEntry<K, V> | null = null
+  #newest: ListEntry<K, V> | null = null
 
   get size(): number {
-    return this.#links.size
+    return this.#entries.size
   }
 
-  /** What was set longest ago; null if the map is empty. */
+  /** The least recently set entry; null if the map is empty. */
   get oldest(): { readonly key: K; readonly value: V } | null {
     return this.#oldest
   }
 
-  /** Changes nothing of the order. */
+  /** Reading does not change the order. */
   get(key: K): V | undefined {
-    return this.#links.get(key)?.value
+    return this.#entries.get(key)?.value
   }
 
-  /** The key is the newest from now on. */
+  /** Sets the value and makes the key the newest. */
   set(key: K, value: V): void {
-    let link = this.#links.get(key)
-    if (link === undefined) {
-      link = { key, value, older: null, newer: null }
-      this.#links.set(key, link)
-    } else this.#takeOut(link)
-    link.value = value
-    link.older = this.#newest
-    link.newer = null
-    if (this.#newest === null) this.#oldest = link
-    else this.#newest.newer = link
-    this.#newest = link
+    let entry = this.#entries.get(key)
+    if (entry === undefined) {
+      entry = { key, value, older: null, newer: null }
+      this.#entries.set(key, entry)
+    } else this.#unlink(entry)
+    entry.value = value
+    entry.older = this.#newest
+    entry.newer = null
+    if (this.#newest === null) this.#oldest = entry
+    else this.#newest.newer = entry
+    this.#newest = entry
   }
 
   delete(key: K): void {
-    const link = this.#links.get(key)
-    if (link === undefined) return
-    this.#takeOut(link)
-    this.#links.delete(key)
+    const entry = this.#entries.get(key)
+    if (entry === undefined) return
+    this.#unlink(entry)
+    this.#entries.delete(key)
   }
 
   clear(): void {
-    this.#links.clear()
+    this.#entries.clear()
     this.#oldest = null
     this.#newest = null
   }
 
-  /** The oldest first. The map must not change meanwhile. */
+  /** Iterates from oldest to newest. The map must not change during iteration. */
   *[Symbol.iterator](): Generator<readonly [K, V], void> {
-    for (let link = this.#oldest; link !== null; link = link.newer) yield [link.key, link.value]
+    for (let entry = this.#oldest; entry !== null; entry = entry.newer) yield [entry.key, entry.value]
   }
 
-  #takeOut({ older, newer }: Link<K, V>): void {
+  #unlink({ older, newer }: ListEntry<K, V>): void {
     if (older === null) this.#oldest = newer
     else older.newer = newer
     if (newer === null) this.#newest = older

@@ -1,4 +1,4 @@
-/** The modes of this house. */
+/** The registry of built-in modes. */
 import { withClockBugs } from './clock-bugs.ts'
 import { dynamo } from './dynamo/dynamo.ts'
 import { jobs } from './jobs/jobs.ts'
@@ -11,7 +11,6 @@ export const modes: ReadonlyMap<string, Mode> = new Map(
   [raft, dynamo, primary, sharded, jobs].map((mode) => [mode.name, withClockBugs(mode)]),
 )
 
-/** Null for a name no mode has. */
 export function findMode(name: string): Mode | null {
   return modes.get(name) ?? null
 }

@@ -1,42 +1,42 @@
 /**
- * What a client does with a write that gets no answer: Birrell and Nelson's question about remote procedure calls. A request with a number counts
- * once, however often it comes (`led/store.ts`). One without a number is carried out each time that a copy of it arrives.
+ * The `rpc` setting: how a client retries a write that gets no response (call semantics, after Birrell and Nelson). Servers deduplicate a
+ * request with a serial number; one without is executed each time it arrives.
  */
-import type { Facts } from '../machine/contract.ts'
+import type { ResultFacts } from '../machine/contract.ts'
 import type { SettingSpec, Settings } from './mode.ts'
-import { parseChoice } from './setting-values.ts'
+import { parseChoiceSetting } from './setting-values.ts'
 
-const CALLS = ['at-most-once', 'at-least-once', 'maybe'] as const
-export type Rpc = (typeof CALLS)[number]
+const RPC_SEMANTICS = ['at-most-once', 'at-least-once', 'maybe'] as const
+export type RpcSemantics = (typeof RPC_SEMANTICS)[number]
 
-/** The serial of a write without a number. */
-export const NO_NUMBER = 0
+/** The serial number of a write that is not deduplicated. */
+export const NO_SERIAL = 0
 
 export const rpcSetting: SettingSpec = {
   name: 'rpc',
   kind: 'choice',
-  choices: CALLS,
-  fallback: CALLS[0],
+  choices: RPC_SEMANTICS,
+  defaultValue: RPC_SEMANTICS[0],
   live: true,
-  ofClients: true,
+  clientOnly: true,
   help: 'what a client does with a write that gets no answer',
 }
 
-/** Over the settings of a client that works for the cluster itself, or whose one operation is many: those count once, whatever people want to see. */
-export const ALWAYS_ONCE = { [rpcSetting.name]: CALLS[0] }
+/** Overrides the `rpc` setting for internal clients and for multi-step operations, which always need deduplication. */
+export const AT_MOST_ONCE_SETTINGS = { [rpcSetting.name]: RPC_SEMANTICS[0] }
 
-/** For a mode whose clients can do one thing only: `whyNot` says why not the others. */
-export function rpcAlways(only: Rpc, whyNot: string): SettingSpec {
-  const elsewhere = Object.fromEntries(CALLS.filter((one) => one !== only).map((one) => [one, whyNot]))
-  return { ...rpcSetting, choices: [only], fallback: only, live: false, elsewhere }
+/** The `rpc` setting of a mode that supports only one choice. `whyNot` explains why the others are unavailable. */
+export function fixedRpcSetting(only: RpcSemantics, whyNot: string): SettingSpec {
+  const unsupportedChoices = Object.fromEntries(RPC_SEMANTICS.filter((choice) => choice !== only).map((choice) => [choice, whyNot]))
+  return { ...rpcSetting, choices: [only], defaultValue: only, live: false, unsupportedChoices }
 }
 
-/** Throws RangeError for text that does not parse. */
-export function readRpc(given: Settings): Rpc {
-  return parseChoice(rpcSetting.name, given[rpcSetting.name] ?? rpcSetting.fallback, CALLS)
+/** Throws RangeError for an invalid value. */
+export function readRpcSemantics(settings: Settings): RpcSemantics {
+  return parseChoiceSetting(rpcSetting.name, settings[rpcSetting.name] ?? rpcSetting.defaultValue, RPC_SEMANTICS)
 }
 
-/** Of a write without a number: how many times it was sent and not refused. Each may have been carried out. */
-export function copiesIn(facts: Facts | undefined): number | null {
+/** Returns how often a write without a serial number was sent and not rejected. Each copy may have been executed. */
+export function sentCopiesOf(facts: ResultFacts | undefined): number | null {
   return typeof facts?.copies === 'number' ? facts.copies : null
 }

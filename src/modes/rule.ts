@@ -1,30 +1,30 @@
-/** A rule that is watched while a cluster runs: nothing to judge yet, kept so far, or broken, and that for good. */
+/** The state of an invariant that is checked while a cluster runs: not yet checked, held so far, or permanently violated. */
 import type { InvariantRow } from './face.ts'
 
-export class Rule {
+export class LiveInvariant {
   readonly #name: string
-  readonly #waiting: string
-  #seen: string | null = null
-  #broken: string | null = null
+  readonly #pendingText: string
+  #checked: string | null = null
+  #violation: string | null = null
 
-  /** `waiting`: what is to be seen before there is anything to judge. */
-  constructor(name: string, waiting: string) {
+  /** `pendingText` is shown until there is something to check. */
+  constructor(name: string, pendingText: string) {
     this.#name = name
-    this.#waiting = waiting
+    this.#pendingText = pendingText
   }
 
-  /** Kept so far, by this that was looked at. */
-  kept(seen: string): void {
-    this.#seen = seen
+  /** Records that the invariant holds, with a summary of what was checked. */
+  markHeld(checked: string): void {
+    this.#checked = checked
   }
 
-  /** The first evidence stays. */
-  broken(evidence: string): void {
-    this.#broken ??= evidence
+  /** Records a violation. Only the first evidence is kept. */
+  markViolated(evidence: string): void {
+    this.#violation ??= evidence
   }
 
   get row(): InvariantRow {
-    if (this.#broken !== null) return { name: this.#name, holds: false, why: this.#broken }
-    return { name: this.#name, holds: this.#seen === null ? null : true, why: this.#seen ?? this.#waiting }
+    if (this.#violation !== null) return { name: this.#name, holds: false, why: this.#violation }
+    return { name: this.#name, holds: this.#checked === null ? null : true, why: this.#checked ?? this.#pendingText }
   }
 }

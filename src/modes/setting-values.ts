@@ -1,36 +1,38 @@
-/** What the text of a setting becomes. Durations are microseconds. Each throws RangeError, naming the setting. */
+/** Parsers for the text values of settings. Durations become microseconds. Each throws a RangeError that names the setting. */
 import * as units from '../machine/units.ts'
 
-/** The most a count or a size may be: no limit anyone meets, and small enough for every mode to compute with. */
-export const MOST = 1_000_000_000
+/** The maximum of a count or size: beyond any practical need, yet small enough for exact arithmetic in every mode. */
+export const MAX_SETTING_VALUE = 1_000_000_000
 
-function bad(name: string, text: string, wanted: string): never {
-  throw new RangeError(`${name}=${text}: expected ${wanted}`)
+function throwInvalid(name: string, text: string, expected: string): never {
+  throw new RangeError(`${name}=${text}: expected ${expected}`)
 }
 
-export function parseDuration(name: string, text: string): number {
+export function parseDurationSetting(name: string, text: string): number {
   const ms = units.parseDuration(text) ?? 0
-  return ms >= 1 ? Math.round(ms * 1_000) : bad(name, text, 'a duration such as 100ms, 1ms or more')
+  return ms >= 1 ? Math.round(ms * 1_000) : throwInvalid(name, text, 'a duration such as 100ms, 1ms or more')
 }
 
-export function parseRange(name: string, text: string): readonly [number, number] {
+export function parseRangeSetting(name: string, text: string): readonly [number, number] {
   const { lowMs, highMs } = units.parseDurationRange(text) ?? { lowMs: 0, highMs: 0 }
-  return lowMs >= 1 ? [Math.round(lowMs * 1_000), Math.round(highMs * 1_000)] : bad(name, text, 'a range such as 300ms-600ms, 1ms or more')
+  return lowMs >= 1
+    ? [Math.round(lowMs * 1_000), Math.round(highMs * 1_000)]
+    : throwInvalid(name, text, 'a range such as 300ms-600ms, 1ms or more')
 }
 
-export function parseSwitch(name: string, text: string): boolean {
-  return text === 'on' || (text !== 'off' && bad(name, text, 'on or off'))
+export function parseSwitchSetting(name: string, text: string): boolean {
+  return text === 'on' || (text !== 'off' && throwInvalid(name, text, 'on or off'))
 }
 
-export function parseChoice<const T extends string>(name: string, text: string, choices: readonly T[]): T {
-  return choices.find((one) => one === text) ?? bad(name, text, choices.join(', '))
+export function parseChoiceSetting<const T extends string>(name: string, text: string, choices: readonly T[]): T {
+  return choices.find((choice) => choice === text) ?? throwInvalid(name, text, choices.join(', '))
 }
 
-export function parseCount(name: string, text: string, least = 1): number {
+export function parseCountSetting(name: string, text: string, min = 1): number {
   const count = units.parseCount(text) ?? -1
-  return count >= least && count <= MOST ? count : bad(name, text, `a whole number from ${least} to ${MOST}`)
+  return count >= min && count <= MAX_SETTING_VALUE ? count : throwInvalid(name, text, `a whole number from ${min} to ${MAX_SETTING_VALUE}`)
 }
 
-export function parseSize(name: string, text: string): number {
-  return units.parseSize(text) ?? bad(name, text, 'a size such as 64kb')
+export function parseSizeSetting(name: string, text: string): number {
+  return units.parseSize(text) ?? throwInvalid(name, text, 'a size such as 64kb')
 }

@@ -1,5 +1,8 @@
-/** How many nodes a store can lose, of a whole cluster or beyond those that are gone, before it stops: `can lose 2`, `can lose 1 more`, `can lose no more`. */
-export function canLose(spare: number, from: 'whole' | 'broken'): string {
+/**
+ * Formats how many failures a store tolerates: `can lose 2` for a healthy cluster, `can lose 1 more` or `can lose no more` for a degraded
+ * one.
+ */
+export function formatFaultTolerance(spare: number, from: 'whole' | 'broken'): string {
   if (from === 'whole') return `can lose ${spare === 0 ? 'none' : spare}`
   return `can lose ${spare === 0 ? 'no' : spare} more`
 }

@@ -1,43 +1,47 @@
-/** What shall run later, in the order of its time, and at one time in the order it was asked for. */
+/** Cancellable timers for a machine. They fire in order of time, and ties in order of creation. */
 
 interface Entry {
   readonly atUs: number
   readonly order: number
-  /** Null once it ran or was called off. */
+  /** The callback; null once it has run or was cancelled. */
   run: (() => void) | null
 }
 
-/** Most timers are called off long before their time (the answer came): beyond so many, those are cleared out when they are the most. */
-const FEW = 256
+/**
+ * Most timers are cancelled long before they are due. A heap above this size is compacted when more than half of its entries are cancelled.
+ */
+const MIN_COMPACTION_SIZE = 256
 
 export class Timers {
-  /** A binary heap, the earliest first; what was called off goes when it comes to the top. */
+  /** A binary min-heap. Cancelled entries are removed lazily, when they reach the top. */
   #heap: Entry[] = []
-  #waiting = 0
-  #asked = 0
+  #activeCount = 0
+  #nextOrder = 0
   nowUs = 0
 
-  /** The function returned calls it off. */
+  /** Returns a function that cancels the timer. */
   after(delayUs: number, run: () => void): () => void {
-    const entry: Entry = { atUs: this.nowUs + Math.max(0, Math.round(delayUs)), order: this.#asked++, run }
+    const entry: Entry = { atUs: this.nowUs + Math.max(0, Math.round(delayUs)), order: this.#nextOrder++, run }
     this.#push(entry)
-    this.#waiting++
+    this.#activeCount++
     return () => {
       if (entry.run === null) return
       entry.run = null
-      this.#waiting--
-      if (this.#heap.length > FEW && this.#heap.length > 2 * this.#waiting) this.#clear()
+      this.#activeCount--
+      if (this.#heap.length > MIN_COMPACTION_SIZE && this.#heap.length > 2 * this.#activeCount) this.#compact()
     }
   }
 
-  /** Absolute; Infinity when nothing waits. What was called off wakes nobody: a turn for nothing costs as much as a message. */
+  /**
+   * The absolute time of the next timer; Infinity if there is none. Skips cancelled timers, since an idle turn costs as much as a message.
+   */
   get deadlineUs(): number {
     const heap = this.#heap
     while (heap[0]?.run === null) this.#pop()
     return heap[0]?.atUs ?? Number.POSITIVE_INFINITY
   }
 
-  /** Runs all that is due. What that makes due at once runs in the next turn, so that a turn ends. */
+  /** Runs all due timers. Timers that they create run in a later turn even if already due, so that each turn terminates. */
   runDue(): void {
     if (this.deadlineUs > this.nowUs) return
     const due: Entry[] = []
@@ -46,7 +50,7 @@ export class Timers {
       const { run } = entry
       if (run === null) continue
       entry.run = null
-      this.#waiting--
+      this.#activeCount--
       run()
     }
   }
@@ -56,16 +60,16 @@ export class Timers {
     let at = heap.length
     heap.push(entry)
     while (at > 0) {
-      const above = (at - 1) >> 1
-      const parent = heap[above] as Entry
+      const parentIndex = (at - 1) >> 1
+      const parent = heap[parentIndex] as Entry
       if (!isBefore(entry, parent)) break
       heap[at] = parent
-      at = above
+      at = parentIndex
     }
     heap[at] = entry
   }
 
-  /** The first; there must be one. */
+  /** Removes the earliest entry. The heap must not be empty. */
   #pop(): Entry {
     const heap = this.#heap
     const first = heap[0] as Entry
@@ -73,20 +77,20 @@ export class Timers {
     if (heap.length === 0) return first
     let at = 0
     for (;;) {
-      let below = 2 * at + 1
-      if (below >= heap.length) break
-      if (below + 1 < heap.length && isBefore(heap[below + 1] as Entry, heap[below] as Entry)) below++
-      const child = heap[below] as Entry
+      let childIndex = 2 * at + 1
+      if (childIndex >= heap.length) break
+      if (childIndex + 1 < heap.length && isBefore(heap[childIndex + 1] as Entry, heap[childIndex] as Entry)) childIndex++
+      const child = heap[childIndex] as Entry
       if (!isBefore(child, last)) break
       heap[at] = child
-      at = below
+      at = childIndex
     }
     heap[at] = last
     return first
   }
 
-  /** In order they are a heap again. */
-  #clear(): void {
+  /** Removes the cancelled entries. A sorted array is a valid heap. */
+  #compact(): void {
     this.#heap = this.#heap.filter(({ run }) => run !== null).sort((a, b) => a.atUs - b.atUs || a.order - b.order)
   }
 }

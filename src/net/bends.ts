@@ -1,76 +1,81 @@
-/** Link rules other than cut and hold, as people give them: which links, which values. The last one given wins, value by value. */
+/** The list of link impairments (delay, loss, rate and so on) that users have set. For each link and parameter, the latest value wins. */
 import type { EndpointId } from '../machine/contract.ts'
 import { PlanError } from './plan-error.ts'
-import { linksWithout, type Sides, sidesWithout, textOf } from './shuts.ts'
-import { type DelayShape, type LinkRules, OPEN_LINK } from './types.ts'
+import { type FaultSides, formatSides, linksWithout, sidesWithout } from './shuts.ts'
+import { type DelayDistribution, type LinkRules, OPEN_LINK } from './types.ts'
 
-export type BendRules = Omit<LinkRules, 'cut' | 'hold'>
-type BendName = keyof BendRules
-type Amount = Exclude<BendName, 'shape'>
+export type ImpairmentRules = Omit<LinkRules, 'cut' | 'hold'>
+type ImpairmentName = keyof ImpairmentRules
+type NumericRule = Exclude<ImpairmentName, 'shape'>
 
-/** The longest delay or jitter, milliseconds: an hour is a typing error. */
-const LONGEST_MS = 600_000
+/** Maximum delay or jitter. A larger value is most likely a typing error. */
+const MAX_DELAY_MS = 600_000
 
-/** Each value's word in the command language, its bounds, and how it is written. */
-const AMOUNTS: readonly { name: Amount; word: string; most: number; text: (value: number) => string }[] = [
-  { name: 'delayMs', word: 'delay', most: LONGEST_MS, text: (value) => `${tidy(value)}ms` },
-  { name: 'jitterMs', word: 'jitter', most: LONGEST_MS, text: (value) => `${tidy(value)}ms` },
-  { name: 'loss', word: 'loss', most: 1, text: percent },
-  { name: 'duplicate', word: 'dup', most: 1, text: percent },
-  { name: 'reorder', word: 'reorder', most: 1, text: percent },
-  { name: 'corrupt', word: 'corrupt', most: 1, text: percent },
-  { name: 'rate', word: 'rate', most: 1e12, text: bitsPerSecond },
+/** Each numeric rule's keyword in the lab language, its maximum and its formatter. */
+const NUMERIC_RULES: readonly { name: NumericRule; word: string; max: number; text: (value: number) => string }[] = [
+  { name: 'delayMs', word: 'delay', max: MAX_DELAY_MS, text: (value) => `${formatNumber(value)}ms` },
+  { name: 'jitterMs', word: 'jitter', max: MAX_DELAY_MS, text: (value) => `${formatNumber(value)}ms` },
+  { name: 'loss', word: 'loss', max: 1, text: formatPercent },
+  { name: 'duplicate', word: 'dup', max: 1, text: formatPercent },
+  { name: 'reorder', word: 'reorder', max: 1, text: formatPercent },
+  { name: 'corrupt', word: 'corrupt', max: 1, text: formatPercent },
+  { name: 'rate', word: 'rate', max: 1e12, text: formatBitRate },
 ]
 
-const SHAPES: readonly DelayShape[] = ['uniform', 'exp']
-const NAMES: readonly BendName[] = [...AMOUNTS.map(({ name }) => name), 'shape']
+const SHAPES: readonly DelayDistribution[] = ['uniform', 'exp']
+const NAMES: readonly ImpairmentName[] = [...NUMERIC_RULES.map(({ name }) => name), 'shape']
 
-export interface Bend {
-  /** What the person named, for descriptions. */
-  readonly sides: Sides
+export interface Impairment {
+  /** The endpoints as the user named them, for display. */
+  readonly sides: FaultSides
   /** The directed links, as `from>to`. */
   readonly links: ReadonlySet<string>
-  readonly rules: Partial<BendRules>
+  readonly rules: Partial<ImpairmentRules>
 }
 
-/** Throws PlanError when a value is out of bounds or there is none. */
-export function checkBend(rules: Partial<BendRules>): void {
-  const given = AMOUNTS.filter(({ name }) => rules[name] !== undefined)
+/** Throws PlanError if a value is out of range, or if no value is given. */
+export function validateImpairment(rules: Partial<ImpairmentRules>): void {
+  const given = NUMERIC_RULES.filter(({ name }) => rules[name] !== undefined)
   if (given.length === 0 && rules.shape === undefined) {
-    throw new PlanError('bad-rule', `link needs one of ${AMOUNTS.map(({ word }) => word).join(' ')} shape`)
+    throw new PlanError('bad-rule', `link needs one of ${NUMERIC_RULES.map(({ word }) => word).join(' ')} shape`)
   }
   if (rules.shape !== undefined && !SHAPES.includes(rules.shape)) throw new PlanError('bad-rule', `shape must be ${SHAPES.join(' or ')}`)
-  for (const { name, word, most, text } of given) {
+  for (const { name, word, max, text } of given) {
     const value = rules[name] ?? 0
-    if (!(value >= 0 && value <= most)) throw new PlanError('bad-rule', `${word} must be from ${text(0)} to ${text(most)}`)
+    if (!(value >= 0 && value <= max)) throw new PlanError('bad-rule', `${word} must be from ${text(0)} to ${text(max)}`)
   }
 }
 
-export class Bends {
-  #list: Bend[] = []
+export class LinkImpairments {
+  #list: Impairment[] = []
 
-  /** Adds a bend, and drops each value that a later one replaces everywhere, and each zero (or `uniform`) that takes nothing back: the list never outgrows the links. */
-  add(bend: Bend): void {
+  /**
+   * Adds an impairment. Then drops values that later ones fully override, and default values that reset nothing, so the list stays bounded
+   * by the number of links.
+   */
+  add(impairment: Impairment): void {
     const last = this.#list.at(-1)
     const all =
-      last !== undefined && textOf(last.sides) === textOf(bend.sides)
-        ? [...this.#list.slice(0, -1), { ...bend, rules: { ...last.rules, ...bend.rules } }]
-        : [...this.#list, bend]
-    const effective = all.map((one, at) => keep(one, (name, link) => !all.slice(at + 1).some((later) => says(later, name, link))))
+      last !== undefined && formatSides(last.sides) === formatSides(impairment.sides)
+        ? [...this.#list.slice(0, -1), { ...impairment, rules: { ...last.rules, ...impairment.rules } }]
+        : [...this.#list, impairment]
+    const effective = all.map((entry, at) =>
+      filterRules(entry, (name, link) => !all.slice(at + 1).some((later) => setsRule(later, name, link))),
+    )
     this.#list = []
-    for (const one of effective) {
+    for (const entry of effective) {
       const earlier = this.#list
-      const needed = keep(one, (name, link) => bends(one, name) || earlier.some((other) => says(other, name, link)))
+      const needed = filterRules(entry, (name, link) => impairs(entry, name) || earlier.some((other) => setsRule(other, name, link)))
       if (Object.keys(needed.rules).length > 0) this.#list.push(needed)
     }
   }
 
-  /** No link of this endpoint is bent any more. */
+  /** Removes the impairments from all links of this endpoint. */
   remove(id: EndpointId): void {
-    this.#list = this.#list.flatMap((bend) => {
-      const links = linksWithout(bend.links, id)
+    this.#list = this.#list.flatMap((impairment) => {
+      const links = linksWithout(impairment.links, id)
       if (links.size === 0) return []
-      return [links.size === bend.links.size ? bend : { ...bend, sides: sidesWithout(bend.sides, id), links }]
+      return [links.size === impairment.links.size ? impairment : { ...impairment, sides: sidesWithout(impairment.sides, id), links }]
     })
   }
 
@@ -78,53 +83,53 @@ export class Bends {
     this.#list = []
   }
 
-  /** `under`: what they are laid over. */
-  rules(from: EndpointId, to: EndpointId, under: BendRules): BendRules {
+  /** Returns the link's rules, applied on top of `base`. */
+  rules(from: EndpointId, to: EndpointId, base: ImpairmentRules): ImpairmentRules {
     const link = `${from}>${to}`
-    let rules = under
-    for (const bend of this.#list) if (bend.links.has(link)) rules = { ...rules, ...bend.rules }
+    let rules = base
+    for (const impairment of this.#list) if (impairment.links.has(link)) rules = { ...rules, ...impairment.rules }
     return rules
   }
 
-  get any(): boolean {
-    return this.#list.some((bend) => NAMES.some((name) => bends(bend, name)))
+  get isActive(): boolean {
+    return this.#list.some((impairment) => NAMES.some((name) => impairs(impairment, name)))
   }
 
-  /** `link n1 | n2 delay=50ms loss=5%`, oldest first. */
+  /** Formats the impairments as commands, oldest first: `link n1 | n2 delay=50ms loss=5%`. */
   describe(): string[] {
     return this.#list.map(({ sides, rules }) => {
-      const values = AMOUNTS.flatMap(({ name, word, text }) => (rules[name] === undefined ? [] : [`${word}=${text(rules[name])}`]))
+      const values = NUMERIC_RULES.flatMap(({ name, word, text }) => (rules[name] === undefined ? [] : [`${word}=${text(rules[name])}`]))
       const shape = rules.shape === undefined ? [] : [`shape=${rules.shape}`]
-      return `link ${textOf(sides)} ${[...values, ...shape].join(' ')}`
+      return `link ${formatSides(sides)} ${[...values, ...shape].join(' ')}`
     })
   }
 }
 
-/** It makes a straight link otherwise, rather than taking back what an earlier bend did. */
-function bends(bend: Bend, name: BendName): boolean {
-  return bend.rules[name] !== undefined && bend.rules[name] !== OPEN_LINK[name]
+/** Whether the impairment sets this rule to a non-default value, rather than resetting it. */
+function impairs(impairment: Impairment, name: ImpairmentName): boolean {
+  return impairment.rules[name] !== undefined && impairment.rules[name] !== OPEN_LINK[name]
 }
 
-function says(bend: Bend, name: BendName, link: string): boolean {
-  return bend.rules[name] !== undefined && bend.links.has(link)
+function setsRule(impairment: Impairment, name: ImpairmentName, link: string): boolean {
+  return impairment.rules[name] !== undefined && impairment.links.has(link)
 }
 
-/** The bend with those of its values that matter on some link. */
-function keep(bend: Bend, matters: (name: BendName, link: string) => boolean): Bend {
-  const names = NAMES.filter((name) => bend.rules[name] !== undefined && [...bend.links].some((link) => matters(name, link)))
-  return { ...bend, rules: Object.fromEntries(names.map((name) => [name, bend.rules[name]])) }
+/** Returns the impairment with only those rules that matter on at least one link. */
+function filterRules(impairment: Impairment, matters: (name: ImpairmentName, link: string) => boolean): Impairment {
+  const names = NAMES.filter((name) => impairment.rules[name] !== undefined && [...impairment.links].some((link) => matters(name, link)))
+  return { ...impairment, rules: Object.fromEntries(names.map((name) => [name, impairment.rules[name]])) }
 }
 
-function tidy(value: number): string {
+function formatNumber(value: number): string {
   return String(Number(value.toFixed(4)))
 }
 
-function percent(value: number): string {
-  return `${tidy(value * 100)}%`
+function formatPercent(value: number): string {
+  return `${formatNumber(value * 100)}%`
 }
 
-function bitsPerSecond(bytes: number): string {
+function formatBitRate(bytes: number): string {
   const bits = bytes * 8
-  if (bits >= 1e6) return `${tidy(bits / 1e6)}mbit`
-  return bits >= 1e3 ? `${tidy(bits / 1e3)}kbit` : `${tidy(bits)}bit`
+  if (bits >= 1e6) return `${formatNumber(bits / 1e6)}mbit`
+  return bits >= 1e3 ? `${formatNumber(bits / 1e3)}kbit` : `${formatNumber(bits)}bit`
 }

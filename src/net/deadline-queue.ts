@@ -1,4 +1,4 @@
-/** Items by the time they are due, first come first out at a tie: a binary heap. Bounded by its callers. */
+/** A binary heap of items by due time, first in first out on ties. Callers must bound its size. */
 interface Entry<T> {
   readonly atMs: number
   readonly order: number
@@ -26,32 +26,32 @@ export class DeadlineQueue<T> {
     while (at > 0) {
       const parent = (at - 1) >> 1
       const above = heap[parent]
-      if (above === undefined || !before(entry, above)) break
+      if (above === undefined || !isBefore(entry, above)) break
       heap[at] = above
       at = parent
     }
     heap[at] = entry
   }
 
-  /** The first item if it is due at `nowMs`, else undefined. */
+  /** Removes and returns the first item if it is due at `nowMs`. */
   popDue(nowMs: number): T | undefined {
     const first = this.#heap[0]
     if (first === undefined || first.atMs > nowMs) return undefined
     const last = this.#heap.pop()
-    if (last !== undefined && last !== first) this.#sink(last)
+    if (last !== undefined && last !== first) this.#siftDown(last)
     return first.item
   }
 
-  /** Puts an entry where the removed top was and lets it find its place. */
-  #sink(entry: Entry<T>): void {
+  /** Places an entry at the root and sifts it down. */
+  #siftDown(entry: Entry<T>): void {
     const heap = this.#heap
     let at = 0
     for (let child = 1; child < heap.length; child = 2 * at + 1) {
       const left = heap[child]
       const right = heap[child + 1]
-      const smaller = right !== undefined && left !== undefined && before(right, left) ? child + 1 : child
+      const smaller = right !== undefined && left !== undefined && isBefore(right, left) ? child + 1 : child
       const below = heap[smaller]
-      if (below === undefined || !before(below, entry)) break
+      if (below === undefined || !isBefore(below, entry)) break
       heap[at] = below
       at = smaller
     }
@@ -59,6 +59,6 @@ export class DeadlineQueue<T> {
   }
 }
 
-function before<T>(a: Entry<T>, b: Entry<T>): boolean {
+function isBefore<T>(a: Entry<T>, b: Entry<T>): boolean {
   return a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order)
 }

@@ -1,62 +1,62 @@
 /**
- * How long datagrams were really under way over one directed link: a uniform sample of bounded size for each stretch of time in
- * which the link's rules stood still. A store that promises freshness in the mean is judged against these. Pure.
+ * Samples the actual delays of one directed link: a bounded uniform sample for each period of constant link rules. Staleness predictions
+ * are based on these samples.
  */
 import type { Random } from '../machine/random.ts'
 
-/** One stretch of a directed link under one set of rules. */
+/** The delays of a directed link during one period of constant rules. */
 export interface DelaySample {
-  /** Milliseconds since the run began; the stretch lasts until the next one begins. */
+  /** Start of the period, in milliseconds since the run began. It lasts until the next one starts. */
   readonly sinceMs: number
-  /** Datagrams that passed in it. */
+  /** Number of datagrams that passed during the period. */
   readonly passed: number
-  /** From arrival at the shim until they left it, for as many of them as are kept, in no order. */
+  /** The sampled times from arrival at the relay to departure, in no order. */
   readonly delaysMs: readonly number[]
 }
 
-/** Enough for a percentile: the 99th rests on five. */
-export const KEPT_DELAYS = 512
-/** Stretches kept; the oldest go first. */
-export const KEPT_STRETCHES = 8
+/** Sample size per period. The 99th percentile then rests on five values. */
+export const MAX_SAMPLED_DELAYS = 512
+/** Number of periods retained; the oldest is dropped first. */
+export const MAX_PERIODS = 8
 
-interface Stretch {
+interface Period {
   readonly sinceMs: number
   passed: number
   readonly delaysMs: number[]
 }
 
-export class DelayLog {
+export class DelaySampler {
   readonly #random: Random
-  readonly #stretches: Stretch[]
+  readonly #periods: Period[]
 
-  /** The random source is its own: which delays are kept must not decide what becomes of a datagram. */
+  /** Needs its own random stream, so that sampling does not affect the fate of datagrams. */
   constructor(random: Random) {
     this.#random = random
-    this.#stretches = [{ sinceMs: 0, passed: 0, delaysMs: [] }]
+    this.#periods = [{ sinceMs: 0, passed: 0, delaysMs: [] }]
   }
 
-  /** Other rules from now on. */
-  turn(nowMs: number): void {
-    if (this.#stretches.at(-1)?.passed === 0) this.#stretches.pop()
-    this.#stretches.push({ sinceMs: nowMs, passed: 0, delaysMs: [] })
-    if (this.#stretches.length > KEPT_STRETCHES) this.#stretches.shift()
+  /** Call when the link's rules change. */
+  startPeriod(nowMs: number): void {
+    if (this.#periods.at(-1)?.passed === 0) this.#periods.pop()
+    this.#periods.push({ sinceMs: nowMs, passed: 0, delaysMs: [] })
+    if (this.#periods.length > MAX_PERIODS) this.#periods.shift()
   }
 
-  /** Vitter's algorithm R: each of the datagrams so far is as likely to be kept. */
+  /** Reservoir sampling (Vitter's algorithm R): every datagram of the period is equally likely to be kept. */
   add(delayMs: number): void {
-    const stretch = this.#stretches[this.#stretches.length - 1]
-    if (stretch === undefined) return
-    stretch.passed++
-    if (stretch.delaysMs.length < KEPT_DELAYS) {
-      stretch.delaysMs.push(delayMs)
+    const period = this.#periods[this.#periods.length - 1]
+    if (period === undefined) return
+    period.passed++
+    if (period.delaysMs.length < MAX_SAMPLED_DELAYS) {
+      period.delaysMs.push(delayMs)
       return
     }
-    const at = Math.floor(this.#random.next() * stretch.passed)
-    if (at < KEPT_DELAYS) stretch.delaysMs[at] = delayMs
+    const at = Math.floor(this.#random.next() * period.passed)
+    if (at < MAX_SAMPLED_DELAYS) period.delaysMs[at] = delayMs
   }
 
-  /** Oldest first; stretches in which nothing passed are left out. */
+  /** Returns the periods in which something passed, oldest first. */
   samples(): DelaySample[] {
-    return this.#stretches.filter(({ passed }) => passed > 0).map((stretch) => ({ ...stretch, delaysMs: [...stretch.delaysMs] }))
+    return this.#periods.filter(({ passed }) => passed > 0).map((period) => ({ ...period, delaysMs: [...period.delaysMs] }))
   }
 }

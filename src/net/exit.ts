@@ -1,26 +1,29 @@
-/** The way out of the relay: what its link let pass leaves for the receiver's own socket as soon as that has room, and is traced. */
+/**
+ * The relay's egress: sends the datagrams that passed their link to the receiver's real port, paced to fit its socket buffer, and traces
+ * their fate.
+ */
 import type { Socket } from 'node:dgram'
 import { LOOPBACK } from '../host/udp.ts'
 import { assert } from '../machine/assert.ts'
 import type { EndpointId } from '../machine/contract.ts'
-import type { DelayLog } from './delay-log.ts'
-import type { DropReason, Link, Passage } from './link.ts'
-import { Outflow } from './outflow.ts'
+import type { DelaySampler } from './delay-log.ts'
+import type { DropReason, Link, LinkDatagram } from './link.ts'
+import { PacingQueue } from './outflow.ts'
 import type { TraceRing } from './trace.ts'
 
-/** Sends of one endpoint whose end is not known yet; more are dropped as `send-error`. */
-const UNSENT_DATAGRAMS = 65_536
+/** Limit on one endpoint's incomplete sends. Further datagrams are dropped as `send-error`. */
+const MAX_PENDING_SENDS = 65_536
 
-export class Endpoint {
+export class RelayEndpoint {
   readonly id: EndpointId
   readonly socket: Socket
-  /** Where the endpoint itself listens; null while it has no process. */
+  /** The port on which the endpoint's process listens; null while it has no process. */
   realPort: number | null = null
-  unsent = 0
-  /** The links that end here, by who sends. */
-  readonly inbound = new Map<EndpointId, Wire>()
-  /** What waits for room in the endpoint's own socket. */
-  readonly outflow = new Outflow<Leaving>()
+  pendingSends = 0
+  /** The links that end at this endpoint, by sender. */
+  readonly inbound = new Map<EndpointId, RelayLink>()
+  /** Datagrams waiting for space in the endpoint's socket buffer. */
+  readonly pacingQueue = new PacingQueue<OutgoingDatagram>()
 
   constructor(id: EndpointId, socket: Socket) {
     this.id = id
@@ -28,92 +31,95 @@ export class Endpoint {
   }
 }
 
-/** A link and what the relay keeps beside it. */
-export interface Wire {
+/** A link with the relay's state for it. */
+export interface RelayLink {
   readonly link: Link
-  /** The sender's virtual address, from which its datagrams leave, and the receiver; null while not open. */
-  face: Endpoint | null
-  to: Endpoint | null
+  /** The sender, whose virtual socket sends the datagrams, and the receiver. Each is null until its socket is open. */
+  source: RelayEndpoint | null
+  to: RelayEndpoint | null
   readonly fromCode: number
   readonly toCode: number
-  readonly delays: DelayLog
-  /** After each send: counts, and never throws. */
-  readonly sent: (error: Error | null, bytes: number) => void
-  /** A look at the laggard stands in the queue. */
-  watched: boolean
+  readonly delays: DelaySampler
+  /** The send callback, which updates the counters and never throws. */
+  readonly onSent: (error: Error | null, bytes: number) => void
+  /** Whether the deadline queue has a reorder timeout for this link. */
+  hasReorderTimer: boolean
 }
 
-export type Fate = Exclude<Passage['fate'], 'travels'>
+export type DatagramFate = Exclude<LinkDatagram['fate'], 'travels'>
 
-interface Leaving {
-  readonly wire: Wire
-  readonly passage: Passage
+interface OutgoingDatagram {
+  readonly wire: RelayLink
+  readonly passage: LinkDatagram
   readonly length: number
 }
 
-export class Exit {
+export class Egress {
   readonly #trace: TraceRing
-  /** Endpoints for which something waits. */
-  readonly #crowded = new Set<Endpoint>()
+  /** Endpoints whose pacing queue is not empty. */
+  readonly #backlogged = new Set<RelayEndpoint>()
 
   constructor(trace: TraceRing) {
     this.#trace = trace
   }
 
-  /** When something that waits may leave; Infinity when nothing does. */
+  /** The time at which the next queued datagram may be sent; Infinity if none is queued. */
   get nextMs(): number {
     let nextMs = Number.POSITIVE_INFINITY
-    for (const { outflow } of this.#crowded) nextMs = Math.min(nextMs, outflow.nextMs)
+    for (const { pacingQueue } of this.#backlogged) nextMs = Math.min(nextMs, pacingQueue.nextMs)
     return nextMs
   }
 
-  /** What became of it. What `passed` may still wait for room: milliseconds, unless much was let out at once. */
-  finish(wire: Wire, passage: Passage, nowMs: number): Fate {
-    assert(passage.fate !== 'travels', 'what leaves a link has arrived or is dropped')
-    if (passage.fate !== 'passed') {
-      this.#record(wire, passage, passage.fate, nowMs)
-      return passage.fate
+  /**
+   * Sends, queues or drops a datagram that has left its link, and returns its fate. A `passed` datagram may still wait in the pacing queue,
+   * usually for milliseconds.
+   */
+  finish(wire: RelayLink, datagram: LinkDatagram, nowMs: number): DatagramFate {
+    assert(datagram.fate !== 'travels', 'what leaves a link has arrived or is dropped')
+    if (datagram.fate !== 'passed') {
+      this.#record(wire, datagram, datagram.fate, nowMs)
+      return datagram.fate
     }
     const { to } = wire
-    const { length } = passage.bytes
-    if (to === null || to.realPort === null || to.outflow.take(length, nowMs)) return this.#send(wire, passage, nowMs)
-    if (!to.outflow.keep({ wire, passage, length })) return this.#drop(wire, passage, 'queue-full', nowMs)
-    this.#crowded.add(to)
+    const { length } = datagram.bytes
+    if (to === null || to.realPort === null || to.pacingQueue.tryPass(length, nowMs)) return this.#send(wire, datagram, nowMs)
+    if (!to.pacingQueue.enqueue({ wire, passage: datagram, length })) return this.#drop(wire, datagram, 'queue-full', nowMs)
+    this.#backlogged.add(to)
     return 'passed'
   }
 
-  /** Lets out what has room by now. A cut that came meanwhile counts, as it does for all that is under way. */
-  pump(nowMs: number): void {
-    for (const endpoint of this.#crowded) {
-      const { outflow } = endpoint
-      for (let next = outflow.next(nowMs); next !== undefined; next = outflow.next(nowMs)) {
+  /** Sends the queued datagrams that pacing now allows. Drops those whose link was blocked meanwhile. */
+  flush(nowMs: number): void {
+    for (const endpoint of this.#backlogged) {
+      const { pacingQueue } = endpoint
+      for (let next = pacingQueue.next(nowMs); next !== undefined; next = pacingQueue.next(nowMs)) {
         if (next.wire.link.rules.cut) this.#drop(next.wire, next.passage, 'cut', nowMs)
         else this.#send(next.wire, next.passage, nowMs)
       }
-      if (outflow.nextMs === Number.POSITIVE_INFINITY) this.#crowded.delete(endpoint)
+      if (pacingQueue.nextMs === Number.POSITIVE_INFINITY) this.#backlogged.delete(endpoint)
     }
   }
 
-  #send(wire: Wire, passage: Passage, nowMs: number): Fate {
-    const { face } = wire
+  #send(wire: RelayLink, datagram: LinkDatagram, nowMs: number): DatagramFate {
+    const { source } = wire
     const port = wire.to?.realPort ?? null
-    if (port === null || face === null) return this.#drop(wire, passage, 'unmapped', nowMs)
-    if (face.unsent >= UNSENT_DATAGRAMS) return this.#drop(wire, passage, 'send-error', nowMs)
-    face.unsent++
-    wire.delays.add(nowMs - passage.arrivedMs)
-    face.socket.send(passage.bytes, port, LOOPBACK, wire.sent)
-    this.#record(wire, passage, 'passed', nowMs)
+    if (port === null || source === null) return this.#drop(wire, datagram, 'unmapped', nowMs)
+    if (source.pendingSends >= MAX_PENDING_SENDS) return this.#drop(wire, datagram, 'send-error', nowMs)
+    source.pendingSends++
+    wire.delays.add(nowMs - datagram.arrivedMs)
+    source.socket.send(datagram.bytes, port, LOOPBACK, wire.onSent)
+    this.#record(wire, datagram, 'passed', nowMs)
     return 'passed'
   }
 
-  #drop(wire: Wire, passage: Passage, reason: DropReason, nowMs: number): Fate {
+  #drop(wire: RelayLink, datagram: LinkDatagram, reason: DropReason, nowMs: number): DatagramFate {
     wire.link.countDrop(reason)
-    this.#record(wire, passage, reason, nowMs)
+    this.#record(wire, datagram, reason, nowMs)
     return reason
   }
 
-  #record(wire: Wire, passage: Passage, fate: Fate, nowMs: number): void {
+  #record(wire: RelayLink, datagram: LinkDatagram, fate: DatagramFate, nowMs: number): void {
     const leftNs = fate === 'passed' ? Math.round(nowMs * 1e6) : Number.NaN
-    this.#trace.push(wire.fromCode, wire.toCode, passage.bytes, fate, Math.round(passage.arrivedMs * 1e6), leftNs, passage.damaged)
+    this.#trace.push(wire.fromCode, wire.toCode, datagram.bytes, fate, Math.round(datagram.arrivedMs * 1e6), leftNs, datagram.damaged)
   }
 }

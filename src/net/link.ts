@@ -1,56 +1,56 @@
 /**
- * One directed link: what its rules make of each datagram. Pure: the caller brings the time and the random source and does
- * the sending, so the relay, a unit test and a simulator can all run it.
+ * The model of one directed link, which decides the fate of each datagram. Pure: the caller supplies time and randomness and does the
+ * sending.
  *
- * A datagram is first `admit`ted (cut, loss, corrupt, duplicate, rate, delay) and, when its time has come, asked to `leave`
- * (cut again, hold, reorder). Every draw happens on admission, so what becomes of the k-th datagram depends on the seed and
- * the rules and not on when timers fired.
+ * `admit` applies cut, loss, corruption, duplication, rate and delay. When the datagram is due, `leave` applies cut again, hold and
+ * reordering. All random draws happen in `admit`, so the fate of the k-th datagram depends only on the seed and the rules, not on timer
+ * jitter.
  */
 import { assert } from '../machine/assert.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
-import { lengthWithoutPast } from '../node/envelope.ts'
+import { lengthWithoutVectorClock } from '../node/envelope.ts'
 import { type LinkCounters, type LinkRules, OPEN_LINK } from './types.ts'
 
-/** What a rate-limited link queues before it drops its tail. */
+/** Queue size of a rate-limited link, beyond which it tail-drops. */
 export const RATE_QUEUE_BYTES = 64 * 1024
-/** How long a reordered datagram waits for the next one, milliseconds. */
+/** How long a reordered datagram waits for the next one to overtake it. */
 export const REORDER_WAIT_MS = 50
-/** The most one link keeps in flight (delay, rate), and the most it keeps under `hold`; what comes on top is `queue-full`. */
-export const FLIGHT_DATAGRAMS = 16_384
-export const HOLD_DATAGRAMS = 4_096
-const QUEUE_BYTES = 8 * 1024 * 1024
+/** Limits on the datagrams that one link has in flight (delay, rate) and under `hold`. Further ones are dropped as `queue-full`. */
+export const MAX_IN_FLIGHT = 16_384
+export const MAX_HELD = 4_096
+const MAX_QUEUE_BYTES = 8 * 1024 * 1024
 
 export type DropReason = 'cut' | 'loss' | 'rate' | 'queue-full' | 'unmapped' | 'send-error'
 
 /**
- * A datagram on its way. `travels`: the caller asks it to `leave` at `releaseAtMs`. `passed`: it leaves now.
- * All other fates say why it was dropped. Times are milliseconds on the caller's clock.
+ * A datagram in a link. Fate `travels`: the caller must call `leave` at `releaseAtMs`. `passed`: it is sent now. Any other fate is a drop
+ * reason. Times are on the caller's clock.
  */
-export interface Passage {
-  /** Set by the link alone; one object goes the whole way, since this is the hottest path of the house. */
+export interface LinkDatagram {
+  /** Mutated by the link only. One object is reused for the whole way, since this is the relay's hot path. */
   fate: 'travels' | 'passed' | DropReason
   readonly bytes: Uint8Array
   readonly arrivedMs: number
   readonly releaseAtMs: number
-  /** Drawn to be overtaken by the next datagram. */
-  readonly lags: boolean
-  /** Bits of it were flipped. */
+  /** Whether the datagram was chosen to be overtaken by the next one. */
+  readonly reorders: boolean
+  /** Whether the link flipped bits of the datagram. */
   readonly damaged: boolean
 }
 
-/** A queue that counts its bytes and refuses what does not fit. */
-class Room {
-  readonly #most: number
+/** Tracks a queue's datagram and byte counts against their limits. */
+class QueueBudget {
+  readonly #maxDatagrams: number
   #datagrams = 0
   #bytes = 0
 
-  constructor(mostDatagrams: number) {
-    this.#most = mostDatagrams
+  constructor(maxDatagrams: number) {
+    this.#maxDatagrams = maxDatagrams
   }
 
   enter(bytes: number): boolean {
-    if (this.#datagrams >= this.#most || this.#bytes + bytes > QUEUE_BYTES) return false
+    if (this.#datagrams >= this.#maxDatagrams || this.#bytes + bytes > MAX_QUEUE_BYTES) return false
     this.#datagrams++
     this.#bytes += bytes
     return true
@@ -68,14 +68,14 @@ export class Link {
   readonly to: EndpointId
   readonly #random: Random
   #rules: LinkRules = OPEN_LINK
-  /** What a rate-limited link had still to send at `#backlogAtMs`. In bytes, so that a change of speed keeps it. */
+  /** Bytes that a rate-limited link had yet to send at `#backlogAtMs`. Kept in bytes, so that it survives a change of rate. */
   #backlogBytes = 0
   #backlogAtMs = 0
-  readonly #flight = new Room(FLIGHT_DATAGRAMS)
-  readonly #holdRoom = new Room(HOLD_DATAGRAMS)
-  #held: Passage[] = []
-  #laggard: Passage | null = null
-  #laggardUntilMs = 0
+  readonly #flightBudget = new QueueBudget(MAX_IN_FLIGHT)
+  readonly #holdBudget = new QueueBudget(MAX_HELD)
+  #held: LinkDatagram[] = []
+  #deferred: LinkDatagram | null = null
+  #deferredUntilMs = 0
   #passed = 0
   #bytes = 0
   #corrupted = 0
@@ -94,7 +94,7 @@ export class Link {
     return this.#rules
   }
 
-  /** Throws AssertionFailed on values that are no rules. What travels keeps the release time it was given. */
+  /** Throws AssertionFailed on invalid rules. Datagrams in flight keep their release time. */
   setRules(rules: LinkRules, nowMs: number): void {
     assertRules(rules)
     this.#drain(nowMs)
@@ -102,53 +102,56 @@ export class Link {
     this.#rules = rules
   }
 
-  /** One datagram arrives: what passes at once (nothing delays it), travels, or is dropped, in order. May let a laggard out as well. */
-  admit(arrived: Uint8Array, nowMs: number): Passage[] {
+  /**
+   * Accepts a datagram, and returns in order those that pass at once, start travelling or are dropped. The result may include a datagram
+   * that was deferred for reordering.
+   */
+  admit(arrived: Uint8Array, nowMs: number): LinkDatagram[] {
     const rules = this.#rules
     if (rules.cut) return [this.#drop('cut', arrived, nowMs)]
     if (rules.loss > 0 && this.#random.chance(rules.loss)) return [this.#drop('loss', arrived, nowMs)]
     const bytes = rules.corrupt > 0 && arrived.length > 0 && this.#random.chance(rules.corrupt) ? this.#corrupt(arrived) : arrived
-    const copies = rules.duplicate > 0 && this.#random.chance(rules.duplicate)
+    const isDuplicated = rules.duplicate > 0 && this.#random.chance(rules.duplicate)
     const damaged = bytes !== arrived
-    const first = this.#travel(bytes, nowMs, damaged)
-    if (!copies) return first
+    const first = this.#schedule(bytes, nowMs, damaged)
+    if (!isDuplicated) return first
     this.#duplicated++
-    return [...first, ...this.#travel(bytes, nowMs, damaged)]
+    return [...first, ...this.#schedule(bytes, nowMs, damaged)]
   }
 
-  /** A travelling datagram's time has come: what passes or is dropped now, in order; nothing if it is held or waits to be overtaken. */
-  leave(passage: Passage, nowMs: number): Passage[] {
-    this.#flight.leave(passage.bytes.length)
-    return this.#depart(passage, nowMs)
+  /** Call when a travelling datagram is due. Returns those that pass or are dropped now; none if it is held or deferred for reordering. */
+  leave(datagram: LinkDatagram, nowMs: number): LinkDatagram[] {
+    this.#flightBudget.leave(datagram.bytes.length)
+    return this.#depart(datagram, nowMs)
   }
 
-  /** When `expire` has something to do; Infinity for never. */
-  get laggardUntilMs(): number {
-    return this.#laggard === null ? Number.POSITIVE_INFINITY : this.#laggardUntilMs
+  /** The time at which `expire` must be called; Infinity if no datagram is deferred. */
+  get deferredUntilMs(): number {
+    return this.#deferred === null ? Number.POSITIVE_INFINITY : this.#deferredUntilMs
   }
 
-  /** Nothing overtook the laggard in time: it goes on its own. */
-  expire(nowMs: number): Passage[] {
-    const laggard = this.#laggard
-    if (laggard === null || nowMs < this.#laggardUntilMs) return []
-    this.#laggard = null
-    return this.#gate(laggard)
+  /** Releases the deferred datagram if nothing overtook it in time. */
+  expire(nowMs: number): LinkDatagram[] {
+    const deferred = this.#deferred
+    if (deferred === null || nowMs < this.#deferredUntilMs) return []
+    this.#deferred = null
+    return this.#applyCutAndHold(deferred)
   }
 
-  /** Lifts the hold and lets out what it kept, in order; a cut link drops it. */
-  release(): Passage[] {
+  /** Lifts the hold and releases the held datagrams in order. A blocked link drops them. */
+  release(): LinkDatagram[] {
     this.#rules = { ...this.#rules, hold: false }
     const held = this.#held
     this.#held = []
-    for (const passage of held) this.#holdRoom.leave(passage.bytes.length)
-    return held.flatMap((passage) => this.#gate(passage))
+    for (const datagram of held) this.#holdBudget.leave(datagram.bytes.length)
+    return held.flatMap((datagram) => this.#applyCutAndHold(datagram))
   }
 
-  get heldNow(): number {
+  get heldCount(): number {
     return this.#held.length
   }
 
-  /** The caller has sent it. */
+  /** Counts a datagram that the caller has sent. */
   countPassed(bytes: number): void {
     this.#passed++
     this.#bytes += bytes
@@ -170,55 +173,57 @@ export class Link {
     }
   }
 
-  /** Out of the last stage: it may wait to be overtaken, or overtake who waits. */
-  #depart(passage: Passage, nowMs: number): Passage[] {
-    if (passage.lags && this.#laggard === null && !this.#rules.cut && !this.#rules.hold) {
-      this.#laggard = passage
-      this.#laggardUntilMs = nowMs + REORDER_WAIT_MS
+  /** The reordering stage: defers this datagram, or lets it overtake the deferred one. */
+  #depart(datagram: LinkDatagram, nowMs: number): LinkDatagram[] {
+    if (datagram.reorders && this.#deferred === null && !this.#rules.cut && !this.#rules.hold) {
+      this.#deferred = datagram
+      this.#deferredUntilMs = nowMs + REORDER_WAIT_MS
       return []
     }
-    const out = this.#gate(passage)
-    const laggard = this.#laggard
-    if (laggard === null || out[0]?.fate !== 'passed') return out
-    this.#laggard = null
+    const out = this.#applyCutAndHold(datagram)
+    const deferred = this.#deferred
+    if (deferred === null || out[0]?.fate !== 'passed') return out
+    this.#deferred = null
     this.#reordered++
-    return [...out, ...this.#gate(laggard)]
+    return [...out, ...this.#applyCutAndHold(deferred)]
   }
 
-  /** The last test before the wire: cut, then hold. */
-  #gate(passage: Passage): Passage[] {
-    if (this.#rules.cut) return [this.#drop('cut', passage.bytes, passage.arrivedMs)]
+  #applyCutAndHold(datagram: LinkDatagram): LinkDatagram[] {
+    if (this.#rules.cut) return [this.#drop('cut', datagram.bytes, datagram.arrivedMs)]
     if (!this.#rules.hold) {
-      passage.fate = 'passed'
-      return [passage]
+      datagram.fate = 'passed'
+      return [datagram]
     }
-    if (!this.#holdRoom.enter(passage.bytes.length)) return [this.#drop('queue-full', passage.bytes, passage.arrivedMs)]
+    if (!this.#holdBudget.enter(datagram.bytes.length)) return [this.#drop('queue-full', datagram.bytes, datagram.arrivedMs)]
     this.#heldCount++
-    this.#held.push(passage)
+    this.#held.push(datagram)
     return []
   }
 
-  #travel(bytes: Uint8Array, nowMs: number, damaged: boolean): Passage[] {
+  #schedule(bytes: Uint8Array, nowMs: number, damaged: boolean): LinkDatagram[] {
     const rules = this.#rules
-    const lags = rules.reorder > 0 && this.#random.chance(rules.reorder)
-    const waitMs = this.#drawWait(rules)
-    const passage: Passage = { fate: 'travels', bytes, arrivedMs: nowMs, releaseAtMs: nowMs + waitMs, lags, damaged }
-    // What the lab adds to watch a cluster must not make its links slower.
-    const charged = rules.rate === 0 ? 0 : lengthWithoutPast(bytes)
+    const reorders = rules.reorder > 0 && this.#random.chance(rules.reorder)
+    const waitMs = this.#drawDelay(rules)
+    const datagram: LinkDatagram = { fate: 'travels', bytes, arrivedMs: nowMs, releaseAtMs: nowMs + waitMs, reorders, damaged }
+    // The vector clock exists only for observation, so it does not count against the rate limit.
+    const charged = rules.rate === 0 ? 0 : lengthWithoutVectorClock(bytes)
     if (rules.rate === 0) {
-      if (waitMs === 0) return this.#depart(passage, nowMs)
+      if (waitMs === 0) return this.#depart(datagram, nowMs)
     } else {
       this.#drain(nowMs)
       if (this.#backlogBytes + charged > RATE_QUEUE_BYTES) return [this.#drop('rate', bytes, nowMs)]
     }
-    if (!this.#flight.enter(bytes.length)) return [this.#drop('queue-full', bytes, nowMs)]
-    if (rules.rate === 0) return [passage]
+    if (!this.#flightBudget.enter(bytes.length)) return [this.#drop('queue-full', bytes, nowMs)]
+    if (rules.rate === 0) return [datagram]
     this.#backlogBytes += charged
-    return [{ ...passage, releaseAtMs: passage.releaseAtMs + (this.#backlogBytes / rules.rate) * 1000 }]
+    return [{ ...datagram, releaseAtMs: datagram.releaseAtMs + (this.#backlogBytes / rules.rate) * 1000 }]
   }
 
-  /** Never before now: a jitter wider than the delay piles up at zero. Whole milliseconds, unless the shape would suffer. */
-  #drawWait({ delayMs, jitterMs, shape }: LinkRules): number {
+  /**
+   * Negative delays are clamped to zero. Uniform delays are rounded to whole milliseconds; exponential ones are not, to keep their
+   * distribution.
+   */
+  #drawDelay({ delayMs, jitterMs, shape }: LinkRules): number {
     const jitter = jitterMs > 0 ? (2 * this.#random.next() - 1) * jitterMs : 0
     if (shape === 'uniform') return Math.max(0, Math.round(delayMs + jitter))
     const drawnMs = delayMs > 0 ? -Math.log(1 - this.#random.next()) * delayMs : 0
@@ -231,12 +236,12 @@ export class Link {
     this.#backlogAtMs = nowMs
   }
 
-  #drop(reason: DropReason, bytes: Uint8Array, arrivedMs: number): Passage {
+  #drop(reason: DropReason, bytes: Uint8Array, arrivedMs: number): LinkDatagram {
     this.countDrop(reason)
-    return { fate: reason, bytes, arrivedMs, releaseAtMs: arrivedMs, lags: false, damaged: false }
+    return { fate: reason, bytes, arrivedMs, releaseAtMs: arrivedMs, reorders: false, damaged: false }
   }
 
-  /** Flips one to three bits of a copy, evenly spaced so that no two are the same bit and undo each other. */
+  /** Flips one to three bits of a copy. The bits are evenly spaced, so that no flip undoes another. */
   #corrupt(arrived: Uint8Array): Uint8Array {
     this.#corrupted++
     const bytes = Uint8Array.from(arrived)

@@ -1,44 +1,44 @@
 /**
- * What leaves for one endpoint, no faster than its socket can hold: many senders may write to it at once, and a link that was held or
- * delayed lets out in one moment what it took in over seconds. The order stays.
+ * A FIFO queue that paces datagrams to one endpoint, so that its socket buffer does not overflow. Many senders can write at once, and a
+ * held or delayed link releases seconds of traffic in one burst.
  */
 import { Fifo } from '../node/fifo.ts'
-import { Pace, RECEIVER_PACE } from '../node/pace.ts'
+import { Pacer, RECEIVER_PACE } from '../node/pace.ts'
 
-/** What may wait for one endpoint, enough for a release of many links at once. */
-const WAITING_DATAGRAMS = 65_536
+/** Queue limit per endpoint, large enough for releasing many links at once. */
+const MAX_QUEUED = 65_536
 
-export class Outflow<T extends { readonly length: number }> {
-  readonly #pace = new Pace(RECEIVER_PACE)
+export class PacingQueue<T extends { readonly length: number }> {
+  readonly #pacer = new Pacer(RECEIVER_PACE)
   readonly #waiting = new Fifo<T>()
 
-  /** True if a datagram of this length may leave at once; then it counts as sent. */
-  take(length: number, nowMs: number): boolean {
-    return this.#waiting.length === 0 && this.#pace.take(length, toUs(nowMs))
+  /** Returns true, and counts the datagram as sent, if it may be sent immediately. */
+  tryPass(length: number, nowMs: number): boolean {
+    return this.#waiting.length === 0 && this.#pacer.trySend(length, toUs(nowMs))
   }
 
-  /** Keeps what may not leave yet, for `next`; false when there is no place for it. */
-  keep(item: T): boolean {
-    if (this.#waiting.length >= WAITING_DATAGRAMS) return false
+  /** Returns false if the queue is full. */
+  enqueue(item: T): boolean {
+    if (this.#waiting.length >= MAX_QUEUED) return false
     this.#waiting.push(item)
     return true
   }
 
-  /** The first that waits, if it may leave now. */
+  /** Removes and returns the first datagram if it may be sent now. */
   next(nowMs: number): T | undefined {
     const first = this.#waiting.peek()
-    if (first === undefined || !this.#pace.take(first.length, toUs(nowMs))) return undefined
+    if (first === undefined || !this.#pacer.trySend(first.length, toUs(nowMs))) return undefined
     return this.#waiting.shift()
   }
 
-  /** When the first may leave; Infinity when none waits. */
+  /** The time at which the first datagram may be sent; Infinity if the queue is empty. */
   get nextMs(): number {
     const first = this.#waiting.peek()
-    return first === undefined ? Number.POSITIVE_INFINITY : this.#pace.nextUs(first.length) / 1000
+    return first === undefined ? Number.POSITIVE_INFINITY : this.#pacer.nextUs(first.length) / 1000
   }
 }
 
-/** Whole: what may leave at `nextMs` must not be a rounding error too early then. */
+/** Rounds to whole microseconds, so that floating-point error cannot make a datagram early at `nextMs`. */
 function toUs(ms: number): number {
   return Math.round(ms * 1000)
 }

@@ -1,64 +1,64 @@
 /**
- * The network as it should be: which links are cut, held and bent, and why. Pure; `takeUpdates` says what the shim must be told.
+ * The desired state of the network: which links are blocked, held or impaired, and by which fault. Pure; `takeUpdates` returns the changes
+ * for the shim.
  *
- * `heal` mends what keeps endpoints apart (partition, isolate, cut). It leaves `hold` to `release`, so that stale messages can
- * come after a heal, and `link` rules to `link clear`, as each has its own command. The probe is never touched by anything.
+ * `heal` removes partitions, isolations and cuts. Holds last until `release`, so that stale messages can arrive after a heal, and
+ * impairments until `link clear`. No fault affects the health probe.
  */
 import type { EndpointId } from '../machine/contract.ts'
 import { isClient, isNode, PROBE } from '../machine/ids.ts'
-import { type BendRules, Bends, checkBend } from './bends.ts'
+import { type ImpairmentRules, LinkImpairments, validateImpairment } from './bends.ts'
 import { PlanError } from './plan-error.ts'
-import { describeShut, linksBetween, type Shut, type Sides, shutWithout, withShut } from './shuts.ts'
-import { type TopologyName, topology } from './topologies.ts'
+import { type FaultSides, formatLinkBlock, type LinkBlock, linkBlockWithout, linksBetween, withLinkBlock } from './shuts.ts'
+import { buildTopology, type TopologyName } from './topologies.ts'
 import { type LinkRules, type LinkUpdate, OPEN_LINK } from './types.ts'
 
-/** Whoever types at the prompt or writes a lab. */
-const PERSON = 'person'
+/** The owner of faults that come from the prompt or a lab file. */
+const USER = 'person'
 
 export class NetworkPlan {
   readonly #endpoints: EndpointId[] = []
-  #partition: Shut | null = null
-  #isolated: { readonly id: EndpointId; readonly by: string }[] = []
-  #cuts: Shut[] = []
-  #holds: Shut[] = []
-  /** By who made them: those of a person first, and what others lay over them is taken back without a trace. */
-  readonly #bends = new Map([[PERSON, new Bends()]])
-  /** What the shim was last told, by `from>to`; a link not here is open. */
-  readonly #told = new Map<string, LinkRules>()
+  #partition: LinkBlock | null = null
+  #isolated: { readonly id: EndpointId; readonly owner: string }[] = []
+  #cuts: LinkBlock[] = []
+  #holds: LinkBlock[] = []
+  /** Impairments by owner, the user's first. Those of other owners are layered on top, and can be removed without affecting the user's. */
+  readonly #impairments = new Map([[USER, new LinkImpairments()]])
+  /** The rules last sent to the shim, by `from>to`. A link without an entry is open. */
+  readonly #applied = new Map<string, LinkRules>()
 
-  /** A node or client that comes while a partition is in force was not named in it and reaches every side. Known ones are ignored. */
+  /** Adds an endpoint unless it is known. One that is added during a partition can reach every side. */
   addEndpoint(id: EndpointId): void {
     if (!this.#endpoints.includes(id)) this.#endpoints.push(id)
   }
 
-  /** Nodes, helpers and clients, in the order they came. */
+  /** Nodes, helpers and clients, in the order they were added. */
   get endpoints(): readonly EndpointId[] {
     return this.#endpoints
   }
 
-  /** The nodes on this network now, in the order they came. */
   get nodes(): readonly EndpointId[] {
     return this.#endpoints.filter(isNode)
   }
 
-  /** The clients on it, those of the load among them. */
+  /** The clients, including load clients. */
   get clients(): readonly EndpointId[] {
     return this.#endpoints.filter(isClient)
   }
 
-  /** It left: nothing in force names it any more. Unknown ones are ignored. */
+  /** Removes an endpoint from the network and from all active faults. Unknown ids are ignored. */
   removeEndpoint(id: EndpointId): void {
     const at = this.#endpoints.indexOf(id)
     if (at < 0) return
     this.#endpoints.splice(at, 1)
-    this.#partition = this.#partition === null ? null : shutWithout(this.#partition, id)
-    this.#isolated = this.#isolated.filter((one) => one.id !== id)
-    this.#cuts = this.#cuts.flatMap((shut) => shutWithout(shut, id) ?? [])
-    this.#holds = this.#holds.flatMap((shut) => shutWithout(shut, id) ?? [])
-    for (const bends of this.#bends.values()) bends.remove(id)
+    this.#partition = this.#partition === null ? null : linkBlockWithout(this.#partition, id)
+    this.#isolated = this.#isolated.filter((entry) => entry.id !== id)
+    this.#cuts = this.#cuts.flatMap((block) => linkBlockWithout(block, id) ?? [])
+    this.#holds = this.#holds.flatMap((block) => linkBlockWithout(block, id) ?? [])
+    for (const impairments of this.#impairments.values()) impairments.remove(id)
   }
 
-  /** Groups that do not see each other; replaces the last partition. Every node is in one group; a client left out reaches every side. */
+  /** Replaces the current partition. Every node must be in exactly one group; a client in no group reaches every side. */
   partition(groups: readonly (readonly EndpointId[])[]): void {
     if (groups.length < 2) throw new PlanError('empty-side', 'a partition needs two sides: partition n1 n2 | rest')
     this.#checkSides('partition', groups)
@@ -72,113 +72,118 @@ export class NetworkPlan {
       const others = groups.filter((_, other) => other !== at).flat()
       for (const link of linksBetween(group, others, true)) links.add(link)
     })
-    this.#partition = { by: PERSON, head: 'partition', sides: { groups, sign: '|' }, note: '', links }
+    this.#partition = { owner: USER, prefix: 'partition', sides: { groups, separator: '|' }, suffix: '', links }
   }
 
-  /** A named partition of these nodes, in this order; replaces the last partition. Clients reach every side. */
+  /** Replaces the current partition with a named topology of these nodes. Clients reach every side. */
   partitionAs(name: TopologyName, nodes: readonly EndpointId[]): void {
     this.#checkSides('partition', [nodes])
     const twice = nodes.find((id, at) => nodes.indexOf(id) !== at)
     if (twice !== undefined) throw new PlanError('named-twice', `partition names ${twice} twice`)
-    const { cuts, sides, note } = topology(name, nodes)
+    const { cuts, sides, note } = buildTopology(name, nodes)
     const links = new Set(cuts.flatMap(([a, b]) => [`${a}>${b}`, `${b}>${a}`]))
     const head = name === 'halves' ? 'partition' : `partition ${name}:`
-    this.#partition = { by: PERSON, head, sides: { groups: sides, sign: '|' }, note, links }
+    this.#partition = { owner: USER, prefix: head, sides: { groups: sides, separator: '|' }, suffix: note, links }
   }
 
-  /** Cuts each of them from everyone, also from each other and from those who come later; adds to those isolated before. */
-  isolate(ids: readonly EndpointId[], by = PERSON): void {
+  /** Blocks all links of these endpoints, including those to each other and to later endpoints. Earlier isolations remain. */
+  isolate(ids: readonly EndpointId[], owner = USER): void {
     this.#checkSides('isolate', [ids])
-    const fresh = ids.filter((id, at) => ids.indexOf(id) === at && !this.#isolated.some((one) => one.id === id && one.by === by))
-    this.#isolated = [...this.#isolated, ...fresh.map((id) => ({ id, by }))]
+    const fresh = ids.filter(
+      (id, at) => ids.indexOf(id) === at && !this.#isolated.some((entry) => entry.id === id && entry.owner === owner),
+    )
+    this.#isolated = [...this.#isolated, ...fresh.map((id) => ({ id, owner }))]
   }
 
-  /** Adds a cut between each a and each b, one way (from a to b) or both. */
-  cut(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, by = PERSON): void {
+  /** Blocks the links from each of `as` to each of `bs`, and back unless `oneWay`. */
+  cut(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, owner = USER): void {
     this.#checkSides('cut', [as, bs])
     const both = as.find((id) => bs.includes(id))
     if (both !== undefined) throw new PlanError('both-sides', `cut names ${both} on both sides`)
-    this.#cuts = withShut(this.#cuts, {
-      head: 'cut',
-      sides: between(as, bs, oneWay),
-      note: '',
-      by,
+    this.#cuts = withLinkBlock(this.#cuts, {
+      prefix: 'cut',
+      sides: sidesOf(as, bs, oneWay),
+      suffix: '',
+      owner,
       links: linksBetween(as, bs, oneWay),
     })
   }
 
-  /** Removes partition, isolations and cuts, whoever made them; holds and link rules stay. */
+  /** Removes the partition, isolations and cuts of all owners. Holds and impairments remain. */
   heal(): void {
     this.#partition = null
     this.#isolated = []
     this.#cuts = []
   }
 
-  /** Removes the isolations and cuts that this one made, and nobody else's. */
-  healOf(by: string): void {
-    this.#isolated = this.#isolated.filter((one) => one.by !== by)
-    this.#cuts = this.#cuts.filter((one) => one.by !== by)
+  /** Removes only this owner's isolations and cuts. */
+  healOwnedBy(owner: string): void {
+    this.#isolated = this.#isolated.filter((entry) => entry.owner !== owner)
+    this.#cuts = this.#cuts.filter((entry) => entry.owner !== owner)
   }
 
-  /** Datagrams from each a to each b wait until `release`; those from b to a too, unless it is one way. */
+  /** Holds datagrams from each of `as` to each of `bs`, and back unless `oneWay`, until `release`. */
   hold(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): void {
     this.#checkSides('hold', [as, bs])
     const links = linksBetween(as, bs, oneWay)
     if (links.size === 0) throw new PlanError('both-sides', 'hold needs two different endpoints')
-    this.#holds = withShut(this.#holds, { head: 'hold', sides: between(as, bs, oneWay), note: '', by: PERSON, links })
+    this.#holds = withLinkBlock(this.#holds, { prefix: 'hold', sides: sidesOf(as, bs, oneWay), suffix: '', owner: USER, links })
   }
 
-  /** The shim has delivered what was held. */
-  released(): void {
+  /** Call after the shim has delivered the held datagrams. */
+  clearHolds(): void {
     this.#holds = []
   }
 
-  /** Sets the given rules on the links between each a and each b, leaving other rules of those links as they are. Zero takes one back. */
-  link(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, rules: Partial<BendRules>, by = PERSON): void {
+  /** Sets the given impairments on the links between `as` and `bs`, keeping their other rules. A value of zero resets a rule. */
+  link(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, rules: Partial<ImpairmentRules>, owner = USER): void {
     this.#checkSides('link', [as, bs])
-    checkBend(rules)
+    validateImpairment(rules)
     const links = linksBetween(as, bs, oneWay)
     if (links.size === 0) throw new PlanError('both-sides', 'link needs two different endpoints')
-    const bends = this.#bends.get(by) ?? new Bends()
-    this.#bends.set(by, bends)
-    bends.add({ sides: between(as, bs, oneWay), links, rules })
+    const impairments = this.#impairments.get(owner) ?? new LinkImpairments()
+    this.#impairments.set(owner, impairments)
+    impairments.add({ sides: sidesOf(as, bs, oneWay), links, rules })
   }
 
-  /** Whoever bent them. */
+  /** Removes the impairments of all owners. */
   clearLinks(): void {
-    for (const bends of this.#bends.values()) bends.clear()
+    for (const impairments of this.#impairments.values()) impairments.clear()
   }
 
-  /** The rules of the directed link as they should be now. */
+  /** Returns the effective rules of a directed link. */
   rules(from: EndpointId, to: EndpointId): LinkRules {
-    if (untouchable(from, to)) return OPEN_LINK
-    const { cut, hold } = this.#shut(from, to)
-    const bent = [...this.#bends.values()].reduce((under: BendRules, bends) => bends.rules(from, to, under), OPEN_LINK)
-    return { ...bent, cut, hold }
+    if (isExempt(from, to)) return OPEN_LINK
+    const { cut, hold } = this.#blockState(from, to)
+    const impaired = [...this.#impairments.values()].reduce(
+      (base: ImpairmentRules, impairments) => impairments.rules(from, to, base),
+      OPEN_LINK,
+    )
+    return { ...impaired, cut, hold }
   }
 
-  /** What changed since the last call, in the order the endpoints came. */
+  /** Returns the links whose rules changed since the last call, in endpoint order. */
   takeUpdates(): LinkUpdate[] {
     const updates: LinkUpdate[] = []
     for (const from of this.#endpoints) {
       for (const to of this.#endpoints) {
         const rules = this.rules(from, to)
         const name = `${from}>${to}`
-        if (sameRules(rules, this.#told.get(name) ?? OPEN_LINK)) continue
-        this.#told.set(name, rules)
+        if (sameRules(rules, this.#applied.get(name) ?? OPEN_LINK)) continue
+        this.#applied.set(name, rules)
         updates.push({ from, to, rules })
       }
     }
-    return [...updates, ...this.#straightened()]
+    return [...updates, ...this.#resetRemovedLinks()]
   }
 
-  /** Links of endpoints that left: should one of them come back, it finds them open. */
-  #straightened(): LinkUpdate[] {
+  /** Reopens the links of removed endpoints, in case one of them returns. */
+  #resetRemovedLinks(): LinkUpdate[] {
     const updates: LinkUpdate[] = []
-    for (const [name, rules] of this.#told) {
+    for (const [name, rules] of this.#applied) {
       const [from = '', to = ''] = name.split('>')
       if (this.#endpoints.includes(from) && this.#endpoints.includes(to)) continue
-      this.#told.delete(name)
+      this.#applied.delete(name)
       if (!sameRules(rules, OPEN_LINK)) updates.push({ from, to, rules: OPEN_LINK })
     }
     return updates
@@ -188,41 +193,41 @@ export class NetworkPlan {
     return this.#isolated.some(({ id }) => id === endpoint)
   }
 
-  /** Neither cut nor held in this direction. */
-  open(from: EndpointId, to: EndpointId): boolean {
-    if (untouchable(from, to)) return true
-    const { cut, hold } = this.#shut(from, to)
+  /** Whether the link is neither blocked nor held in this direction. */
+  isOpen(from: EndpointId, to: EndpointId): boolean {
+    if (isExempt(from, to)) return true
+    const { cut, hold } = this.#blockState(from, to)
     return !cut && !hold
   }
 
-  /** Open in both directions. */
-  linked(a: EndpointId, b: EndpointId): boolean {
-    return this.open(a, b) && this.open(b, a)
+  /** Whether the link is open in both directions. */
+  isLinked(a: EndpointId, b: EndpointId): boolean {
+    return this.isOpen(a, b) && this.isOpen(b, a)
   }
 
-  /** A delay, jitter, loss, duplicate, reorder, corrupt or rate rule is in force somewhere. */
-  get bent(): boolean {
-    return [...this.#bends.values()].some(({ any }) => any)
+  /** Whether any link has a delay, jitter, loss, duplicate, reorder, corrupt or rate rule. */
+  get isImpaired(): boolean {
+    return [...this.#impairments.values()].some(({ isActive: any }) => any)
   }
 
-  /** The nodes a client can talk with both ways; null when it is all of them. */
-  reachFrom(client: EndpointId, nodes: readonly EndpointId[]): EndpointId[] | null {
-    const reached = nodes.filter((node) => this.linked(client, node))
+  /** Returns the nodes that a client can reach in both directions, or null if it reaches all. */
+  reachableFrom(client: EndpointId, nodes: readonly EndpointId[]): EndpointId[] | null {
+    const reached = nodes.filter((node) => this.isLinked(client, node))
     return reached.length === nodes.length ? null : reached
   }
 
-  /** One line for each fault in force, in words a person could have typed. */
+  /** Formats each active fault as a command of the lab language. */
   describe(): string[] {
-    const alone = new Set(this.#isolated.map(({ id }) => id))
-    const isolated = alone.size > 0 ? [`isolate ${[...alone].join(' ')}`] : []
-    const shut = [...(this.#partition === null ? [] : [this.#partition]), ...this.#cuts, ...this.#holds]
-    return [...isolated, ...shut.map(describeShut), ...[...this.#bends.values()].flatMap((bends) => bends.describe())]
+    const isolatedIds = new Set(this.#isolated.map(({ id }) => id))
+    const isolated = isolatedIds.size > 0 ? [`isolate ${[...isolatedIds].join(' ')}`] : []
+    const block = [...(this.#partition === null ? [] : [this.#partition]), ...this.#cuts, ...this.#holds]
+    return [...isolated, ...block.map(formatLinkBlock), ...[...this.#impairments.values()].flatMap((impairments) => impairments.describe())]
   }
 
-  #shut(from: EndpointId, to: EndpointId): { cut: boolean; hold: boolean } {
+  #blockState(from: EndpointId, to: EndpointId): { cut: boolean; hold: boolean } {
     const link = `${from}>${to}`
-    const apart = this.#isIsolated(from) || this.#isIsolated(to) || this.#partition?.links.has(link) === true
-    return { cut: apart || this.#cuts.some(({ links }) => links.has(link)), hold: this.#holds.some(({ links }) => links.has(link)) }
+    const isSeparated = this.#isIsolated(from) || this.#isIsolated(to) || this.#partition?.links.has(link) === true
+    return { cut: isSeparated || this.#cuts.some(({ links }) => links.has(link)), hold: this.#holds.some(({ links }) => links.has(link)) }
   }
 
   #checkSides(command: string, sides: readonly (readonly EndpointId[])[]): void {
@@ -236,13 +241,13 @@ export class NetworkPlan {
   }
 }
 
-/** Nothing stands between an endpoint and itself, nor between the probe and anyone. */
-function untouchable(from: EndpointId, to: EndpointId): boolean {
+/** No fault applies between an endpoint and itself, or to the probe. */
+function isExempt(from: EndpointId, to: EndpointId): boolean {
   return from === to || from === PROBE || to === PROBE
 }
 
-function between(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): Sides {
-  return { groups: [as, bs], sign: oneWay ? '->' : '|' }
+function sidesOf(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): FaultSides {
+  return { groups: [as, bs], separator: oneWay ? '->' : '|' }
 }
 
 function sameRules(a: LinkRules, b: LinkRules): boolean {

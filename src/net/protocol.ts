@@ -1,17 +1,16 @@
-/** What the lab's thread and the relay's say to each other. Each ask carries a ticket and is answered once. */
+/** Messages between the main thread and the relay's worker thread. Each request carries a ticket and gets one response. */
 import type { EndpointId } from '../machine/contract.ts'
 import type { DelaySample } from './delay-log.ts'
 import type { PackedTrace } from './trace.ts'
-import type { Fates, LinkUpdate, ShimReport } from './types.ts'
+import type { FateCounts, LinkUpdate, ShimReport } from './types.ts'
 
-/** What the worker is started with. */
 export interface ShimWorkerData {
   readonly seed: string
   /** `process.hrtime.bigint()` at the run's clock zero, in nanoseconds. */
   readonly startNs: bigint
 }
 
-export type Ask =
+export type RelayRequest =
   | { readonly type: 'open'; readonly id: EndpointId }
   | { readonly type: 'attach'; readonly id: EndpointId; readonly port: number }
   | { readonly type: 'detach'; readonly id: EndpointId }
@@ -20,27 +19,27 @@ export type Ask =
   | { readonly type: 'report' }
   | { readonly type: 'delays' }
   | { readonly type: 'trace' }
-  /** Closes every socket and ends the thread; not answered. */
+  /** Closes every socket and ends the thread, without a response. */
   | { readonly type: 'close' }
 
-export interface Answers {
+export interface RelayResponses {
   readonly open: number
   readonly attach: null
   readonly detach: null
   readonly apply: number
-  readonly release: Fates
+  readonly release: FateCounts
   readonly report: ShimReport
   readonly delays: Readonly<Record<string, readonly DelaySample[]>>
   readonly trace: PackedTrace
   readonly close: null
 }
 
-export interface ToWorker {
+export interface ToRelayWorker {
   readonly ticket: number
-  readonly ask: Ask
+  readonly ask: RelayRequest
 }
 
-export type FromWorker =
-  | { readonly type: 'answer'; readonly ticket: number; readonly value: Answers[keyof Answers] }
-  /** The ask was refused (a port denied by the system, an endpoint never opened); the relay goes on. */
+export type FromRelayWorker =
+  | { readonly type: 'answer'; readonly ticket: number; readonly value: RelayResponses[keyof RelayResponses] }
+  /** The request failed, for example on a denied port or an unknown endpoint. The relay keeps running. */
   | { readonly type: 'refused'; readonly ticket: number; readonly message: string; readonly code: string }

@@ -1,13 +1,13 @@
-/** The lab's handle of the relay thread. */
+/** The network shim: starts the relay's worker thread and forwards requests to it. */
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../host/bundles.ts'
-import type { Answers, Ask, FromWorker, ShimWorkerData, ToWorker } from './protocol.ts'
+import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './protocol.ts'
 import { unpackTrace } from './trace.ts'
 import type { Shim } from './types.ts'
 
 /**
- * `refused`: it cannot be done now. A system's code (`EMFILE`, `EPERM`, …): it would not give a socket.
- * `failed`: the thread is dead, with why as `cause`. `closed`: by `close()`.
+ * Codes: `refused` for an invalid request; a system code (`EMFILE`, `EPERM`, …) if no socket could be opened; `failed` if the thread died
+ * (see `cause`); `closed` after `close()`.
  */
 export class ShimError extends Error {
   static override readonly name = 'ShimError'
@@ -26,29 +26,29 @@ export interface ShimOptions {
 }
 
 /**
- * It closes its sockets itself: Node aborts the whole process when a thread is terminated while a datagram comes in (seen under load,
- * `FromJust` in `UDPWrap::OnRecv`). Longer than this it has not.
+ * How long the worker has to close its sockets before it is terminated. Terminating a thread while it receives a datagram aborts the whole
+ * Node process (`FromJust` in `UDPWrap::OnRecv`, seen under load).
  */
-const CLOSING_MS = 2_000
+const CLOSE_TIMEOUT_MS = 2_000
 
-interface Waiting {
+interface PendingRequest {
   resolve(value: unknown): void
   reject(error: Error): void
 }
 
-/** Starts the relay thread and does not wait for it: what is asked meanwhile is answered when it is up, or rejected if it never is. */
+/** Starts the relay thread without waiting for it. Early requests are answered once it is up, or rejected if it fails to start. */
 export function startShim({ seed, startNs }: ShimOptions): Shim {
   const data: ShimWorkerData = { seed: String(seed), startNs }
   const thread = new RelayThread(new Worker(bundlePath('shim.cjs'), { workerData: data, name: 'shim', execArgv: [] }))
   return {
-    open: (id) => thread.ask<'open'>({ type: 'open', id }),
-    attach: async (id, realPort) => void (await thread.ask<'attach'>({ type: 'attach', id, port: realPort })),
-    detach: async (id) => void (await thread.ask<'detach'>({ type: 'detach', id })),
-    apply: (updates) => thread.ask<'apply'>({ type: 'apply', updates }),
-    release: () => thread.ask<'release'>({ type: 'release' }),
-    report: () => thread.ask<'report'>({ type: 'report' }),
-    delays: () => thread.ask<'delays'>({ type: 'delays' }),
-    trace: async () => unpackTrace(await thread.ask<'trace'>({ type: 'trace' })),
+    open: (id) => thread.request<'open'>({ type: 'open', id }),
+    attach: async (id, realPort) => void (await thread.request<'attach'>({ type: 'attach', id, port: realPort })),
+    detach: async (id) => void (await thread.request<'detach'>({ type: 'detach', id })),
+    apply: (updates) => thread.request<'apply'>({ type: 'apply', updates }),
+    release: () => thread.request<'release'>({ type: 'release' }),
+    report: () => thread.request<'report'>({ type: 'report' }),
+    delays: () => thread.request<'delays'>({ type: 'delays' }),
+    trace: async () => unpackTrace(await thread.request<'trace'>({ type: 'trace' })),
     onFailure: (listener) => thread.onFailure(listener),
     close: () => thread.close(),
   }
@@ -56,31 +56,31 @@ export function startShim({ seed, startNs }: ShimOptions): Shim {
 
 class RelayThread {
   readonly #worker: Worker
-  readonly #gone: Promise<void>
-  readonly #waiting = new Map<number, Waiting>()
+  readonly #exited: Promise<void>
+  readonly #pending = new Map<number, PendingRequest>()
   readonly #listeners: ((error: Error) => void)[] = []
-  #ticket = 0
-  /** Why nothing can be asked any more. */
+  #lastTicket = 0
+  /** The error for all further requests, once the shim has closed or failed. */
   #ended: ShimError | null = null
 
   constructor(worker: Worker) {
     this.#worker = worker
-    this.#gone = new Promise((resolve) => worker.once('exit', () => resolve()))
-    worker.on('message', (message: FromWorker) => this.#hear(message))
+    this.#exited = new Promise((resolve) => worker.once('exit', () => resolve()))
+    worker.on('message', (message: FromRelayWorker) => this.#onMessage(message))
     worker.on('error', (error) => this.#fail(error))
     worker.on('exit', (code) => this.#fail(new Error(`it ended with ${code}`)))
   }
 
-  ask<K extends keyof Answers>(ask: Extract<Ask, { type: K }>): Promise<Answers[K]> {
+  request<K extends keyof RelayResponses>(ask: Extract<RelayRequest, { type: K }>): Promise<RelayResponses[K]> {
     if (this.#ended !== null) return Promise.reject(this.#ended)
-    const message: ToWorker = { ticket: ++this.#ticket, ask }
+    const message: ToRelayWorker = { ticket: ++this.#lastTicket, ask }
     return new Promise((resolve, reject) => {
-      this.#waiting.set(message.ticket, { resolve: (value) => resolve(value as Answers[K]), reject })
+      this.#pending.set(message.ticket, { resolve: (value) => resolve(value as RelayResponses[K]), reject })
       this.#worker.postMessage(message)
     })
   }
 
-  /** A listener that comes after the failure still hears of it. */
+  /** A listener that is added after the failure is still called. */
   onFailure(listener: (error: Error) => void): void {
     const ended = this.#ended
     if (ended?.code === 'failed') queueMicrotask(() => listener(ended))
@@ -89,17 +89,17 @@ class RelayThread {
 
   async close(): Promise<void> {
     this.#end(new ShimError('closed', 'the network shim is closed'))
-    this.#worker.postMessage({ ticket: 0, ask: { type: 'close' } } satisfies ToWorker)
-    const timer = setTimeout(() => void this.#worker.terminate(), CLOSING_MS)
-    await this.#gone
+    this.#worker.postMessage({ ticket: 0, ask: { type: 'close' } } satisfies ToRelayWorker)
+    const timer = setTimeout(() => void this.#worker.terminate(), CLOSE_TIMEOUT_MS)
+    await this.#exited
     clearTimeout(timer)
   }
 
-  #hear(message: FromWorker): void {
-    const waiting = this.#waiting.get(message.ticket)
-    this.#waiting.delete(message.ticket)
-    if (message.type === 'refused') waiting?.reject(new ShimError(message.code, message.message))
-    else waiting?.resolve(message.value)
+  #onMessage(message: FromRelayWorker): void {
+    const pending = this.#pending.get(message.ticket)
+    this.#pending.delete(message.ticket)
+    if (message.type === 'refused') pending?.reject(new ShimError(message.code, message.message))
+    else pending?.resolve(message.value)
   }
 
   #fail(cause: unknown): void {
@@ -113,7 +113,7 @@ class RelayThread {
   #end(why: ShimError): void {
     if (this.#ended !== null) return
     this.#ended = why
-    for (const waiting of this.#waiting.values()) waiting.reject(why)
-    this.#waiting.clear()
+    for (const pending of this.#pending.values()) pending.reject(why)
+    this.#pending.clear()
   }
 }

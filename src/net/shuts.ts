@@ -1,30 +1,30 @@
-/** Faults that shut directed links (partition, cut, hold), and the ends of a link as people name them. Pure. */
+/** Faults that block directed links (partition, cut, hold), and the sides that a user named for them. */
 import type { EndpointId } from '../machine/contract.ts'
 
-/** What stands on each side, as it was named: `n1 n2 | n3`. */
-export interface Sides {
+/** The endpoints on each side of a fault, as the user named them: `n1 n2 | n3`. */
+export interface FaultSides {
   readonly groups: readonly (readonly EndpointId[])[]
-  /** `->`: one way, from the first to the second. */
-  readonly sign: '|' | '->'
+  /** `->` means one way, from the first group to the second. */
+  readonly separator: '|' | '->'
 }
 
-export interface Shut {
-  /** The line for people is `head`, the sides, and `note`. */
-  readonly head: string
-  readonly sides: Sides
-  readonly note: string
-  /** Who made it, so that whoever mends only their own leaves it alone. */
-  readonly by: string
+export interface LinkBlock {
+  /** The fault is displayed as `prefix`, the sides, and `suffix`. */
+  readonly prefix: string
+  readonly sides: FaultSides
+  readonly suffix: string
+  /** The creator of the fault, so that an owner can heal its own faults only. */
+  readonly owner: string
   /** Directed links as `from>to`. */
   readonly links: ReadonlySet<string>
 }
 
-export function textOf({ groups, sign }: Sides): string {
-  return groups.map((group) => group.join(' ')).join(` ${sign} `)
+export function formatSides({ groups, separator }: FaultSides): string {
+  return groups.map((group) => group.join(' ')).join(` ${separator} `)
 }
 
-export function describeShut({ head, sides, note }: Shut): string {
-  return `${head} ${textOf(sides)}${note}`
+export function formatLinkBlock({ prefix: head, sides, suffix: note }: LinkBlock): string {
+  return `${head} ${formatSides(sides)}${note}`
 }
 
 export function linksBetween(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): Set<string> {
@@ -39,36 +39,34 @@ export function linksBetween(as: readonly EndpointId[], bs: readonly EndpointId[
   return links
 }
 
-/**
- * Adds a shut and drops what others of the same maker make void, so that each left shuts a link of its own and the list never
- * outgrows the links.
- */
-export function withShut(all: readonly Shut[], added: Shut): Shut[] {
-  const list = all.filter(({ by }) => by === added.by)
-  const strangers = all.filter(({ by }) => by !== added.by)
-  const covered = (shut: Shut, by: readonly Shut[]): boolean => [...shut.links].every((link) => by.some(({ links }) => links.has(link)))
-  if (covered(added, list)) return [...all]
-  let kept = [...list, added]
-  for (const shut of list) {
-    const others = kept.filter((one) => one !== shut)
-    if (covered(shut, others)) kept = others
+/** Adds a block, and drops those of the same owner that the others fully cover. The list thus stays bounded by the number of links. */
+export function withLinkBlock(all: readonly LinkBlock[], added: LinkBlock): LinkBlock[] {
+  const list = all.filter(({ owner: by }) => by === added.owner)
+  const ofOtherOwners = all.filter(({ owner: by }) => by !== added.owner)
+  const isCovered = (block: LinkBlock, by: readonly LinkBlock[]): boolean =>
+    [...block.links].every((link) => by.some(({ links }) => links.has(link)))
+  if (isCovered(added, list)) return [...all]
+  let remaining = [...list, added]
+  for (const block of list) {
+    const others = remaining.filter((item) => item !== block)
+    if (isCovered(block, others)) remaining = others
   }
-  return [...strangers, ...kept]
+  return [...ofOtherOwners, ...remaining]
 }
 
-/** The fault as if this endpoint had never been named; null when nothing is left of it. */
-export function shutWithout(shut: Shut, id: EndpointId): Shut | null {
-  const links = linksWithout(shut.links, id)
+/** Removes an endpoint from the block. Returns null if no link remains. */
+export function linkBlockWithout(block: LinkBlock, id: EndpointId): LinkBlock | null {
+  const links = linksWithout(block.links, id)
   if (links.size === 0) return null
-  if (links.size === shut.links.size) return shut
-  return { ...shut, sides: sidesWithout(shut.sides, id), note: '', links }
+  if (links.size === block.links.size) return block
+  return { ...block, sides: sidesWithout(block.sides, id), suffix: '', links }
 }
 
 export function linksWithout(links: ReadonlySet<string>, id: EndpointId): Set<string> {
   return new Set([...links].filter((link) => !link.split('>').includes(id)))
 }
 
-export function sidesWithout({ groups, sign }: Sides, id: EndpointId): Sides {
-  const kept = groups.map((group) => group.filter((one) => one !== id))
-  return { groups: kept.filter((group) => group.length > 0), sign }
+export function sidesWithout({ groups, separator }: FaultSides, id: EndpointId): FaultSides {
+  const remaining = groups.map((group) => group.filter((item) => item !== id))
+  return { groups: remaining.filter((group) => group.length > 0), separator }
 }

@@ -1,4 +1,4 @@
-/** Named partitions, as pure functions of the nodes in the order given. Both directions of each pair in `cuts` are cut. */
+/** Named partition topologies, as pure functions of the node order. Each pair in `cuts` is blocked in both directions. */
 import type { EndpointId } from '../machine/contract.ts'
 import { PlanError } from './plan-error.ts'
 
@@ -8,12 +8,12 @@ export type TopologyName = (typeof TOPOLOGY_NAMES)[number]
 export interface Topology {
   readonly name: TopologyName
   readonly cuts: readonly (readonly [EndpointId, EndpointId])[]
-  /** Who is parted from whom; of a ring the nodes in their order. With `note` it says in one line who sees whom. */
+  /** The separated groups, or for a ring the nodes in order. Displayed together with `note`. */
   readonly sides: readonly (readonly EndpointId[])[]
   readonly note: string
 }
 
-export function topology(name: TopologyName, nodes: readonly EndpointId[]): Topology {
+export function buildTopology(name: TopologyName, nodes: readonly EndpointId[]): Topology {
   switch (name) {
     case 'halves':
       return halves(nodes)
@@ -24,29 +24,28 @@ export function topology(name: TopologyName, nodes: readonly EndpointId[]): Topo
   }
 }
 
-/** The first half against the rest; the odd one goes with the first, which is then the majority. Of an even number neither side is one. */
+/** Splits the nodes in two. With an odd count the first half is the majority; with an even count neither is. */
 export function halves(nodes: readonly EndpointId[]): Topology {
-  needs('halves', nodes, 2)
+  requireNodes('halves', nodes, 2)
   const middle = Math.ceil(nodes.length / 2)
   const [left, right] = [nodes.slice(0, middle), nodes.slice(middle)]
-  return { name: 'halves', cuts: between(left, right), sides: [left, right], note: '' }
+  return { name: 'halves', cuts: pairsBetween(left, right), sides: [left, right], note: '' }
 }
 
-/** Two groups that do not see each other, and the middle node of the list, which sees everyone. */
+/** Two groups that cannot reach each other, and the middle node, which reaches both. */
 export function bridge(nodes: readonly EndpointId[]): Topology {
-  needs('bridge', nodes, 3)
+  requireNodes('bridge', nodes, 3)
   const middle = Math.floor(nodes.length / 2)
   const [left, right] = [nodes.slice(0, middle), nodes.slice(middle + 1)]
-  return { name: 'bridge', cuts: between(left, right), sides: [left, right], note: `, ${nodes[middle]} sees both` }
+  return { name: 'bridge', cuts: pairsBetween(left, right), sides: [left, right], note: `, ${nodes[middle]} sees both` }
 }
 
 /**
- * The majorities ring: nodes stand in a circle in the order given, and each sees as many neighbours on either side as it takes
- * to see a majority, itself included (of five: one on either side, three in all). So each sees a majority, and no two the same.
- * Fewer than four nodes have no such ring.
+ * Jepsen's majorities ring: each node reaches just enough neighbours on either side to see a majority (one on each side for five nodes),
+ * and no two nodes see the same majority. Needs at least four nodes.
  */
 export function ring(nodes: readonly EndpointId[]): Topology {
-  needs('ring', nodes, 4)
+  requireNodes('ring', nodes, 4)
   const count = nodes.length
   const reach = Math.ceil(Math.floor(count / 2) / 2)
   const cuts: [EndpointId, EndpointId][] = []
@@ -59,10 +58,10 @@ export function ring(nodes: readonly EndpointId[]): Topology {
   return { name: 'ring', cuts, sides: [nodes], note: `, each sees ${reach} on either side` }
 }
 
-function between(left: readonly EndpointId[], right: readonly EndpointId[]): [EndpointId, EndpointId][] {
+function pairsBetween(left: readonly EndpointId[], right: readonly EndpointId[]): [EndpointId, EndpointId][] {
   return left.flatMap((a) => right.map((b): [EndpointId, EndpointId] => [a, b]))
 }
 
-function needs(name: TopologyName, nodes: readonly EndpointId[], least: number): void {
-  if (nodes.length < least) throw new PlanError('too-few', `${name} needs ${least} nodes, this cluster has ${nodes.length}`)
+function requireNodes(name: TopologyName, nodes: readonly EndpointId[], min: number): void {
+  if (nodes.length < min) throw new PlanError('too-few', `${name} needs ${min} nodes, this cluster has ${nodes.length}`)
 }

@@ -1,7 +1,6 @@
 /**
- * The bounded ring of what became of each datagram. Numbers in typed arrays: a push allocates next to nothing, and handing the
- * newest to the main thread is a copy of a few arrays, so that looking on does not delay a packet. Of each datagram it keeps the
- * head, with the clock of its sender: what it means is for those who know the envelope.
+ * A ring buffer that records the fate and the first bytes (head) of each datagram. Uses typed arrays, so that recording barely allocates
+ * and handing records to the main thread delays no packet.
  */
 import type { EndpointId } from '../machine/contract.ts'
 import { headLength } from '../node/envelope.ts'
@@ -9,15 +8,15 @@ import type { DropReason } from './link.ts'
 import type { TraceRecord } from './types.ts'
 
 export const TRACE_RECORDS = 16_384
-/** All heads together: 256 bytes each, and larger ones where few come. */
+/** Size of the buffer for all heads: 256 bytes per record on average. */
 const HEADS_BYTES = TRACE_RECORDS * 256
-/** The fate of a datagram that came with other bits than it left with. */
+/** Flag in the fate byte of a datagram that the link corrupted. */
 const DAMAGED = 0x80
 
 const FATES: readonly ('passed' | DropReason)[] = ['passed', 'cut', 'loss', 'rate', 'queue-full', 'unmapped', 'send-error']
 const FATE_CODE = new Map(FATES.map((fate, code) => [fate, code]))
 
-/** Records as they cross the thread border: columns of equal length, oldest first. */
+/** Trace records in columns of equal length, oldest first, for transfer between threads. */
 export interface PackedTrace {
   readonly names: readonly EndpointId[]
   /** Nanoseconds since the run began; `left` is NaN for a datagram that did not pass. */
@@ -27,7 +26,7 @@ export interface PackedTrace {
   readonly to: Uint16Array
   readonly bytes: Uint16Array
   readonly fate: Uint8Array
-  /** One after the other, and where each ends. */
+  /** The concatenated heads, and the end offset of each. */
   readonly heads: Uint8Array
   readonly headEnds: Uint32Array
   readonly lost: number
@@ -43,23 +42,23 @@ export class TraceRing {
   readonly #bytes = new Uint16Array(TRACE_RECORDS)
   readonly #fate = new Uint8Array(TRACE_RECORDS)
   readonly #heads = new Uint8Array(HEADS_BYTES)
-  /** Where the head of a record begins, counted over all that were ever kept, and how long it is. */
+  /** The start of each record's head, as an offset that never wraps, and its length. */
   readonly #headAt = new Float64Array(TRACE_RECORDS)
   readonly #headBytes = new Uint16Array(TRACE_RECORDS)
   #headsEnd = 0
-  /** Records ever pushed, and pushed before the last `take`. */
+  /** Total number of records pushed, and that number at the last `take`. */
   #pushed = 0
   #taken = 0
 
-  /** The code by which an endpoint's records are pushed. */
-  name(name: EndpointId): number {
-    const known = this.#nameCode.get(name)
-    if (known !== undefined) return known
+  /** Returns the numeric code that stands for an endpoint in `push`. */
+  codeOf(name: EndpointId): number {
+    const existing = this.#nameCode.get(name)
+    if (existing !== undefined) return existing
     this.#nameCode.set(name, this.#names.length)
     return this.#names.push(name) - 1
   }
 
-  /** `from` and `to` are codes of `name`. */
+  /** `from` and `to` are codes from `codeOf`. */
   push(from: number, to: number, bytes: Uint8Array, fate: 'passed' | DropReason, timeNs: number, leftNs: number, damaged = false): void {
     const at = this.#pushed++ % TRACE_RECORDS
     this.#time[at] = timeNs
@@ -69,40 +68,40 @@ export class TraceRing {
     this.#bytes[at] = bytes.length
     this.#fate[at] = (FATE_CODE.get(fate) ?? 0) | (damaged ? DAMAGED : 0)
     const length = headLength(bytes)
-    // A head is never parted.
-    const room = HEADS_BYTES - (this.#headsEnd % HEADS_BYTES)
-    if (length > room) this.#headsEnd += room
+    // A head never wraps around the end of the buffer.
+    const remaining = HEADS_BYTES - (this.#headsEnd % HEADS_BYTES)
+    if (length > remaining) this.#headsEnd += remaining
     this.#headAt[at] = this.#headsEnd
     this.#headBytes[at] = length
     this.#heads.set(bytes.length > length ? bytes.subarray(0, length) : bytes, this.#headsEnd % HEADS_BYTES)
     this.#headsEnd += length
   }
 
-  /** What came since the last take, as far as the ring still holds it. */
+  /** Returns the records since the last call that have not been overwritten. */
   take(): PackedTrace {
-    const kept = Math.min(this.#pushed - this.#taken, TRACE_RECORDS)
-    const lost = this.#pushed - this.#taken - kept
-    const first = this.#pushed - kept
+    const count = Math.min(this.#pushed - this.#taken, TRACE_RECORDS)
+    const lost = this.#pushed - this.#taken - count
+    const first = this.#pushed - count
     this.#taken = this.#pushed
     return {
       names: [...this.#names],
-      time: unroll(this.#time, first, new Float64Array(kept)),
-      left: unroll(this.#left, first, new Float64Array(kept)),
-      from: unroll(this.#from, first, new Uint16Array(kept)),
-      to: unroll(this.#to, first, new Uint16Array(kept)),
-      bytes: unroll(this.#bytes, first, new Uint16Array(kept)),
-      fate: unroll(this.#fate, first, new Uint8Array(kept)),
-      ...this.#takeHeads(first, kept),
+      time: copyFromRing(this.#time, first, new Float64Array(count)),
+      left: copyFromRing(this.#left, first, new Float64Array(count)),
+      from: copyFromRing(this.#from, first, new Uint16Array(count)),
+      to: copyFromRing(this.#to, first, new Uint16Array(count)),
+      bytes: copyFromRing(this.#bytes, first, new Uint16Array(count)),
+      fate: copyFromRing(this.#fate, first, new Uint8Array(count)),
+      ...this.#takeHeads(first, count),
       lost,
     }
   }
 
-  /** One that was written over by later ones is empty. */
-  #takeHeads(first: number, kept: number): Pick<PackedTrace, 'heads' | 'headEnds'> {
-    const headEnds = new Uint32Array(kept)
+  /** A head that was overwritten is returned empty. */
+  #takeHeads(first: number, count: number): Pick<PackedTrace, 'heads' | 'headEnds'> {
+    const headEnds = new Uint32Array(count)
     const heads = new Uint8Array(Math.min(HEADS_BYTES, this.#headsEnd))
     let end = 0
-    for (let i = 0; i < kept; i++) {
+    for (let i = 0; i < count; i++) {
       const at = (first + i) % TRACE_RECORDS
       const start = this.#headAt[at] ?? 0
       if (this.#headsEnd - start <= HEADS_BYTES) {
@@ -117,7 +116,7 @@ export class TraceRing {
   }
 }
 
-/** The reading half, for the thread that looks on. */
+/** Converts the columns into records, on the main thread. */
 export function unpackTrace(packed: PackedTrace): { records: TraceRecord[]; lost: number } {
   const name = (code: number | undefined): EndpointId => packed.names[code ?? 0] ?? '?'
   const records = Array.from(packed.time, (time, i): TraceRecord => {
@@ -132,7 +131,7 @@ export function unpackTrace(packed: PackedTrace): { records: TraceRecord[]; lost
       fate: FATES[fate % DAMAGED] ?? '?',
       head: packed.heads.subarray(i === 0 ? 0 : packed.headEnds[i - 1], packed.headEnds[i]),
     }
-    // No spreads: a lab under load has tens of thousands of these a second.
+    // Avoid object spreads: a lab under load produces tens of thousands of records a second.
     if (!Number.isNaN(left)) record.left = left
     if (fate >= DAMAGED) record.damaged = true
     return record
@@ -140,8 +139,8 @@ export function unpackTrace(packed: PackedTrace): { records: TraceRecord[]; lost
   return { records, lost: packed.lost }
 }
 
-/** Copies `out.length` values that begin at record `first` of an endless column. */
-function unroll<T extends Float64Array | Uint16Array | Uint8Array>(ring: T, first: number, out: T): T {
+/** Copies `out.length` values from the ring, starting at record number `first`. */
+function copyFromRing<T extends Float64Array | Uint16Array | Uint8Array>(ring: T, first: number, out: T): T {
   const start = first % TRACE_RECORDS
   const head = ring.subarray(start, Math.min(start + out.length, TRACE_RECORDS))
   out.set(head)

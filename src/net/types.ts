@@ -1,24 +1,25 @@
+/** Link rules, link counters, trace records and the interface of the network shim. */
 import type { EndpointId } from '../machine/contract.ts'
 import type { DelaySample } from './delay-log.ts'
 
-/** How a delay varies. `uniform`: the same for all, give or take the jitter. `exp`: drawn for each, exponential, with the delay as its mean. */
-export type DelayShape = 'uniform' | 'exp'
+/** `uniform`: the delay plus or minus the jitter. `exp`: exponentially distributed, with the delay as its mean. */
+export type DelayDistribution = 'uniform' | 'exp'
 
 /** The rules of one directed link, applied in this order: cut, loss, corrupt, duplicate, rate, delay with jitter. Probabilities 0 to 1. */
 export interface LinkRules {
   readonly cut: boolean
-  /** Datagrams wait (bounded) until `release`. */
+  /** Whether datagrams are queued, up to a limit, until `release`. */
   readonly hold: boolean
   readonly loss: number
   readonly corrupt: number
   readonly duplicate: number
   /** The chance that a datagram waits until the next one has passed, 50 ms at most. */
   readonly reorder: number
-  /** Bytes a second; 0 for no limit. The queue holds 64 KiB, then drops its tail. */
+  /** Bytes per second; 0 for no limit. The queue holds 64 KiB, then tail-drops. */
   readonly rate: number
   readonly delayMs: number
   readonly jitterMs: number
-  readonly shape: DelayShape
+  readonly shape: DelayDistribution
 }
 
 export const OPEN_LINK: LinkRules = {
@@ -40,7 +41,7 @@ export interface LinkUpdate {
   readonly rules: LinkRules
 }
 
-/** Datagrams by what became of them; a duplicate counts again. `dropped` is keyed by reason: cut loss rate queue-full unmapped send-error. */
+/** Datagram counts of a link; a duplicate counts again. `dropped` is keyed by reason: cut loss rate queue-full unmapped send-error. */
 export interface LinkCounters {
   readonly passed: number
   readonly bytes: number
@@ -51,8 +52,8 @@ export interface LinkCounters {
   readonly dropped: Readonly<Record<string, number>>
 }
 
-/** How many datagrams met which fate: `passed`, or why not. */
-export type Fates = Readonly<Record<string, number>>
+/** Datagram counts by fate: `passed` or a drop reason. */
+export type FateCounts = Readonly<Record<string, number>>
 
 export interface TraceRecord {
   /** Nanoseconds since the run began. */
@@ -60,48 +61,48 @@ export interface TraceRecord {
   readonly from: EndpointId
   readonly to: EndpointId
   readonly bytes: number
-  /** `passed`, or why not. */
+  /** `passed` or the drop reason. */
   readonly fate: string
-  /** Its first bytes as they came, for those who know what it carries; the whole datagram if it is short. */
+  /** The first bytes of the datagram, or all of a short one. */
   readonly head: Uint8Array
-  /** The link flipped bits of it. */
+  /** Whether the link flipped bits of the datagram. */
   readonly damaged?: true
-  /** For passed: when it left, nanoseconds since the run began. */
+  /** The departure time of a passed datagram, in nanoseconds since the run began. */
   readonly left?: number
 }
 
 export interface ShimReport {
-  /** Keyed `from>to`. */
+  /** Counters by link, keyed `from>to`. */
   readonly links: Readonly<Record<string, LinkCounters>>
-  /** Datagrams from senders no endpoint is mapped to. */
+  /** Number of datagrams from ports that belong to no endpoint. */
   readonly strangers: number
-  /** Errors the system reported at the shim's sockets, sends apart (those are counted by link). */
+  /** Number of errors on the relay's sockets, except send errors, which are counted per link. */
   readonly socketErrors: number
-  /** Datagrams the kernel dropped at the shim's sockets, where the system tells; null where it does not. */
+  /** Number of datagrams that the kernel dropped at the relay's sockets; null if the system does not report it. */
   readonly kernelDrops: number | null
   /** The longest stall of the worker's loop since the last report, milliseconds. */
   readonly stallMs: number
-  /** As the system counts it, overhead included: Linux reports twice what it granted. */
+  /** The receive buffer size as the system reports it. Linux reports twice the granted size, to include overhead. */
   readonly receiveBufferBytes: number
 }
 
-/** The lab's handle of the relay that runs in a worker thread. A throw in the worker is fatal to the lab. */
+/** The lab's handle on the relay, which runs in a worker thread. An exception in the worker is fatal to the lab. */
 export interface Shim {
   /** Opens the endpoint's virtual address (a socket on 127.0.0.1) and returns its port. */
   open(id: EndpointId): Promise<number>
-  /** From now on datagrams from this real port are the endpoint's, and it receives there. */
+  /** Maps a real port to the endpoint, for both sending and receiving. */
   attach(id: EndpointId, realPort: number): Promise<void>
-  /** Forget the real port (on exit, before the port can be used again). The virtual address stays. */
+  /** Unmaps the real port, but keeps the virtual address. Call on process exit, before the port can be reused. */
   detach(id: EndpointId): Promise<void>
-  /** All updates in one turn of the worker. Resolves to the time they took effect, nanoseconds since the run began. */
+  /** Applies all updates atomically. Resolves to the time they took effect, in nanoseconds since the run began. */
   apply(updates: readonly LinkUpdate[]): Promise<number>
   /**
-   * Lifts every hold and delivers what it kept, in order; resolves to what became of it. An `apply` that ends a hold delivers as
-   * well, so release first when the numbers matter.
+   * Lifts every hold, delivers the held datagrams in order, and resolves to their fates. An `apply` that ends a hold delivers them too, so
+   * call this first if the counts matter.
    */
-  release(): Promise<Fates>
+  release(): Promise<FateCounts>
   report(): Promise<ShimReport>
-  /** How long datagrams were under way, keyed `from>to`: samples of what passed, oldest stretch first. */
+  /** Returns samples of the actual delays, keyed `from>to`, oldest period first. */
   delays(): Promise<Readonly<Record<string, readonly DelaySample[]>>>
   /** The newest records, oldest first, and how many were lost since the last call. */
   trace(): Promise<{ records: readonly TraceRecord[]; lost: number }>

@@ -1,12 +1,12 @@
-/** The thread of the relay: answers the lab's asks one at a time, and dies loudly of anything it did not expect. */
+/** The relay's worker thread. Serves the lab's requests, and exits on any unexpected error. */
 import { performance } from 'node:perf_hooks'
 import { parentPort, workerData } from 'node:worker_threads'
-import { kernelDrops } from '../host/kernel-drops.ts'
+import { readKernelDrops } from '../host/kernel-drops.ts'
 import { assert, unreachable } from '../machine/assert.ts'
-import type { Answers, Ask, FromWorker, ShimWorkerData, ToWorker } from './protocol.ts'
-import { Relay, RelayRefusal } from './relay.ts'
+import type { FromRelayWorker, RelayRequest, RelayResponses, ShimWorkerData, ToRelayWorker } from './protocol.ts'
+import { Relay, RelayRequestError } from './relay.ts'
 
-/** How often the loop is asked whether it still turns. */
+/** Interval of the timer that measures event-loop stalls. */
 const STALL_PROBE_MS = 20
 
 assert(parentPort !== null, 'the relay runs in a worker thread')
@@ -14,10 +14,10 @@ const port = parentPort
 const { seed, startNs } = workerData as ShimWorkerData
 
 /**
- * The run's clock in milliseconds. `performance.now()` is cheaper than a bigint for every datagram, but counts from this
- * thread's own start: the offset is taken between two readings, as close together as a few tries give.
+ * Returns the run clock in milliseconds. `performance.now()` is cheaper per datagram than a bigint, but counts from this thread's start, so
+ * its offset is calibrated from the tightest of a few readings.
  */
-function runClock(): () => number {
+function createRunClock(): () => number {
   let offsetMs = 0
   let closestMs = Number.POSITIVE_INFINITY
   for (let i = 0; i < 5; i++) {
@@ -31,7 +31,7 @@ function runClock(): () => number {
   return () => performance.now() + offsetMs
 }
 
-const nowMs = runClock()
+const nowMs = createRunClock()
 const relay = new Relay(seed, nowMs)
 
 let stallMs = 0
@@ -42,8 +42,8 @@ setInterval(() => {
   probedMs = now
 }, STALL_PROBE_MS)
 
-async function report(): Promise<Answers['report']> {
-  const drops = await kernelDrops(relay.virtualPorts())
+async function report(): Promise<RelayResponses['report']> {
+  const drops = await readKernelDrops(relay.virtualPorts())
   const longest = stallMs
   stallMs = 0
   return {
@@ -61,18 +61,18 @@ async function close(): Promise<never> {
   process.exit(0)
 }
 
-function answer(ask: Ask): Answers[keyof Answers] | Promise<Answers[keyof Answers]> {
-  switch (ask.type) {
+function handleRequest(request: RelayRequest): RelayResponses[keyof RelayResponses] | Promise<RelayResponses[keyof RelayResponses]> {
+  switch (request.type) {
     case 'open':
-      return relay.open(ask.id)
+      return relay.open(request.id)
     case 'attach':
-      relay.attach(ask.id, ask.port)
+      relay.attach(request.id, request.port)
       return null
     case 'detach':
-      relay.detach(ask.id)
+      relay.detach(request.id)
       return null
     case 'apply':
-      return Math.round(relay.apply(ask.updates) * 1e6)
+      return Math.round(relay.apply(request.updates) * 1e6)
     case 'release':
       return relay.release()
     case 'report':
@@ -84,23 +84,23 @@ function answer(ask: Ask): Answers[keyof Answers] | Promise<Answers[keyof Answer
     case 'close':
       return close()
     default:
-      return unreachable(ask)
+      return unreachable(request)
   }
 }
 
-function tell(message: FromWorker): void {
+function post(message: FromRelayWorker): void {
   port.postMessage(message)
 }
 
-/** Refusals and the system's errors (they carry a code such as EMFILE) go to the asker; a broken invariant ends the thread. */
-async function serve({ ticket, ask }: ToWorker): Promise<void> {
+/** Reports request errors and system errors (such as EMFILE) to the caller. Any other error ends the thread. */
+async function serve({ ticket, ask: request }: ToRelayWorker): Promise<void> {
   try {
-    const value = answer(ask)
-    tell({ type: 'answer', ticket, value: value instanceof Promise ? await value : value })
+    const value = handleRequest(request)
+    post({ type: 'answer', ticket, value: value instanceof Promise ? await value : value })
   } catch (error) {
-    const refused = error instanceof RelayRefusal || (error instanceof Error && 'syscall' in error)
-    if (!refused) throw error
-    tell({ type: 'refused', ticket, message: error.message, code: String('code' in error ? error.code : 'refused') })
+    const isRequestError = error instanceof RelayRequestError || (error instanceof Error && 'syscall' in error)
+    if (!isRequestError) throw error
+    post({ type: 'refused', ticket, message: error.message, code: String('code' in error ? error.code : 'refused') })
   }
 }
 

@@ -1,33 +1,33 @@
 /**
- * Lamport time and vector time of one endpoint. Each datagram that it sends or gets is an event, and so is what its machine tells. A datagram carries its
- * sender's Lamport time, and the newest events of others that the sender can know of.
+ * The Lamport clock and vector clock of one endpoint. Every send, receive and machine event is an event, and every datagram carries both
+ * clocks of its sender.
  *
- * Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Fidge and Mattern (1988) for the vector.
+ * Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Fidge and Mattern (1988) for vector clocks.
  */
-import type { ClockRule } from '../machine/clock-rule.ts'
+import type { ClockBug } from '../machine/clock-rule.ts'
 import type { EndpointId } from '../machine/contract.ts'
-import { hasPlace, LIVES_APART, nameOfEvent } from '../machine/event-names.ts'
+import { formatEventName, hasVectorEntry, TRACKED_INCARNATIONS } from '../machine/event-names.ts'
 import { PROBE } from '../machine/ids.ts'
 import type { Crc32 } from './envelope.ts'
 import { VarintReader, writeVarint } from './varint.ts'
 
-/** The newest event of another endpoint that can have had an influence here, and that of its life before. */
-interface Known {
+/** A vector clock entry: an endpoint's latest known event count, in its newest incarnation and in the one before. */
+interface VectorEntry {
   readonly code: number
-  life: number
+  incarnation: number
   count: number
-  earlier: number
+  previousCount: number
 }
 
-/** What a datagram says of its own event. */
-export interface SentAt {
-  readonly life: number
+/** The sender's clocks as a datagram carries them. */
+export interface SendTimestamp {
+  readonly incarnation: number
   readonly count: number
   readonly lamport: number
-  /** The sender's wall clock: milliseconds, the lowest 32 bits. */
+  /** The low 32 bits of the sender's wall clock, in milliseconds. */
   readonly wallMs: number
-  /** Of these bytes those from `start` to `end`; all if they are left out. */
-  readonly past: Uint8Array
+  /** The encoded vector clock, between `start` and `end` (default: the whole array). */
+  readonly vector: Uint8Array
   readonly start?: number
   readonly end?: number
 }
@@ -35,15 +35,18 @@ export interface SentAt {
 const NUMBER_BITS = 11
 const NUMBERS = 2 ** NUMBER_BITS
 const LETTER_A = 'a'.charCodeAt(0)
-const MOST_ENTRY_BYTES = 24
-/** No lab has more endpoints; whoever names more is none of ours. */
-const MOST_KNOWN = 300
+const MAX_ENTRY_BYTES = 24
+/** No lab has more endpoints, so further entries come from a malformed datagram and are ignored. */
+const MAX_VECTOR_ENTRIES = 300
 const SAVED_HEADER = 22
 
-/** The place of an endpoint in a vector, as a number of 16 bits; null for one that has none. The probe has none: it tells no server what another one said. */
-export function codeOf(id: EndpointId): number | null {
+/**
+ * Returns an endpoint's 16-bit code in the vector clock, or null if it has no entry. The probe has none, since it carries no information
+ * between nodes.
+ */
+export function vectorCodeOf(id: EndpointId): number | null {
   const number = Number(id.slice(1))
-  if (number >= NUMBERS || !hasPlace(id)) return null
+  if (number >= NUMBERS || !hasVectorEntry(id)) return null
   return (id.charCodeAt(0) - LETTER_A) * NUMBERS + number
 }
 
@@ -51,200 +54,211 @@ function idOf(code: number): EndpointId {
   return `${String.fromCharCode(LETTER_A + Math.floor(code / NUMBERS))}${code % NUMBERS}`
 }
 
-export class NodeClock {
+export class LogicalClock {
   readonly #id: EndpointId
-  readonly #own: number | null
-  readonly #life: number
-  readonly #rule: ClockRule
-  readonly #known: Known[] = []
-  /** The same by letter and number: each datagram asks for every one of them. */
-  readonly #table: (Known | undefined)[][] = Array.from({ length: 26 }, () => [])
+  readonly #ownCode: number | null
+  readonly #incarnation: number
+  readonly #bug: ClockBug
+  readonly #entries: VectorEntry[] = []
+  /** The entries indexed by id letter and number. Every received datagram looks up each of them. */
+  readonly #table: (VectorEntry | undefined)[][] = Array.from({ length: 26 }, () => [])
   readonly #codes = new Map<EndpointId, number | null>()
-  #past: Uint8Array | null = null
-  #room = new Uint8Array(256)
+  #encodedVector: Uint8Array | null = null
+  #scratch = new Uint8Array(256)
   #lamport = 0
   #count = 0
-  /** Since the last turn: when the senders' clocks say that what came was sent. */
+  /** The senders' wall-clock times of the datagrams received since the last turn. */
   #sentMs: number[] = []
   wallMs = 0
-  /** What came and was sent later than it came: by the two wall clocks, and by Lamport time. The second never happens, unless a rule is broken. */
-  readonly early = { wall: 0, lamport: 0 }
+  /**
+   * Number of datagrams that seem to have arrived before they were sent, by wall clock and by Lamport time. The latter happens only in a
+   * known-bad variant.
+   */
+  readonly receivedBeforeSent = { wall: 0, lamport: 0 }
 
-  constructor(id: EndpointId, life: number, rule: ClockRule = 'none') {
+  constructor(id: EndpointId, incarnation: number, bug: ClockBug = 'none') {
     this.#id = id
-    this.#own = codeOf(id)
-    this.#life = life
-    this.#rule = rule
+    this.#ownCode = vectorCodeOf(id)
+    this.#incarnation = incarnation
+    this.#bug = bug
   }
 
   get lamport(): number {
     return this.#lamport
   }
 
-  /** How many events there were in this life. */
+  /** Number of events in this incarnation. */
   get count(): number {
     return this.#count
   }
 
-  /** An event of its own. */
+  /** Counts a local event. */
   tick(): void {
     this.#count++
     this.#lamport++
   }
 
-  /** The probe's datagrams carry nothing of what it has heard. */
-  sending(): SentAt {
+  /** Counts a send and returns its timestamp. The probe sends no clocks, so that it creates no causality between nodes. */
+  onSend(): SendTimestamp {
     this.tick()
-    const apart = this.#id === PROBE
+    const isProbe = this.#id === PROBE
     return {
-      life: this.#life,
+      incarnation: this.#incarnation,
       count: this.#count,
-      lamport: apart ? 0 : this.#lamport,
+      lamport: isProbe ? 0 : this.#lamport,
       wallMs: this.wallMs,
-      past: apart ? NOTHING : this.past,
+      vector: isProbe ? EMPTY_VECTOR : this.vector,
     }
   }
 
-  hear(from: EndpointId, { life, count, lamport, wallMs, past, start = 0, end = past.length }: SentAt): void {
-    if (this.#rule !== 'tick-without-merge') this.#lamport = Math.max(this.#lamport, lamport)
-    if (this.#rule !== 'merge-without-tick') this.tick()
-    if (this.#lamport <= lamport) this.early.lamport++
+  onReceive(from: EndpointId, { incarnation, count, lamport, wallMs, vector, start = 0, end = vector.length }: SendTimestamp): void {
+    if (this.#bug !== 'tick-without-merge') this.#lamport = Math.max(this.#lamport, lamport)
+    if (this.#bug !== 'merge-without-tick') this.tick()
+    if (this.#lamport <= lamport) this.receivedBeforeSent.lamport++
     if (from === PROBE) return
     this.#sentMs.push(wallMs)
     let code = this.#codes.get(from)
     if (code === undefined) {
-      code = codeOf(from)
+      code = vectorCodeOf(from)
       this.#codes.set(from, code)
     }
-    if (code !== null) this.#learn(code, life, count, 0)
-    this.#learnAll(past, start, end)
+    if (code !== null) this.#mergeEntry(code, incarnation, count, 0)
+    this.#mergeVector(vector, start, end)
   }
 
-  /** A turn begins: what came since the last one is read now. */
-  turn(wallMs: number): void {
+  /** Sets the wall clock, and compares it with the send times of the datagrams received since the last turn. */
+  beginTurn(wallMs: number): void {
     this.wallMs = wallMs
     if (this.#sentMs.length === 0) return
-    for (const sentMs of this.#sentMs) if (isLater(sentMs, wallMs)) this.early.wall++
+    for (const sentMs of this.#sentMs) if (isLater(sentMs, wallMs)) this.receivedBeforeSent.wall++
     this.#sentMs = []
   }
 
-  /** Of each other endpoint: its code, its life and whether there is an earlier one, its newest event, and that of the earlier life. */
-  get past(): Uint8Array {
-    if (this.#past !== null) return this.#past
-    if (this.#room.length < this.#known.length * MOST_ENTRY_BYTES) this.#room = new Uint8Array(2 * this.#known.length * MOST_ENTRY_BYTES)
-    const bytes = this.#room
+  /**
+   * The encoded vector clock. Per endpoint: its code; its incarnation, with a flag for a previous one; its event count; and, if flagged,
+   * the previous incarnation's count.
+   */
+  get vector(): Uint8Array {
+    if (this.#encodedVector !== null) return this.#encodedVector
+    if (this.#scratch.length < this.#entries.length * MAX_ENTRY_BYTES)
+      this.#scratch = new Uint8Array(2 * this.#entries.length * MAX_ENTRY_BYTES)
+    const bytes = this.#scratch
     let at = 0
-    for (const { code, life, count, earlier } of this.#known) {
+    for (const { code, incarnation, count, previousCount } of this.#entries) {
       bytes[at] = code
       bytes[at + 1] = code >>> 8
-      at = writeVarint(bytes, at + 2, life * 2 + (earlier > 0 ? 1 : 0))
+      at = writeVarint(bytes, at + 2, incarnation * 2 + (previousCount > 0 ? 1 : 0))
       at = writeVarint(bytes, at, count)
-      if (earlier > 0) at = writeVarint(bytes, at, earlier)
+      if (previousCount > 0) at = writeVarint(bytes, at, previousCount)
     }
-    this.#past = bytes.slice(0, at)
-    return this.#past
+    this.#encodedVector = bytes.slice(0, at)
+    return this.#encodedVector
   }
 
-  /** The machine tells something: an event, and its stamp. */
+  /** Counts a machine event and returns its stamp. */
   stamp(): string {
     this.tick()
-    return stampText(this.#id, { life: this.#life, count: this.#count, lamport: this.#lamport, past: this.past })
+    return formatStamp(this.#id, { incarnation: this.#incarnation, count: this.#count, lamport: this.#lamport, vector: this.vector })
   }
 
-  /** For the next life: what it reads from its disk comes from this one. */
+  /** Serializes the clocks for the next incarnation, whose recovered state causally depends on this one. */
   save(runId: number, crc32: Crc32): Uint8Array {
-    const { past } = this
-    const bytes = new Uint8Array(SAVED_HEADER + past.length)
+    const { vector } = this
+    const bytes = new Uint8Array(SAVED_HEADER + vector.length)
     const view = new DataView(bytes.buffer)
     view.setUint32(4, runId, true)
     view.setUint32(8, this.#lamport, true)
-    view.setUint32(12, this.#life, true)
+    view.setUint32(12, this.#incarnation, true)
     view.setUint32(16, this.#count, true)
-    view.setUint16(20, past.length, true)
-    bytes.set(past, SAVED_HEADER)
+    view.setUint16(20, vector.length, true)
+    bytes.set(vector, SAVED_HEADER)
     view.setUint32(0, crc32(bytes.subarray(4)), true)
     return bytes
   }
 
-  /** Takes over what an earlier life of this run had saved; anything else is let be. */
+  /** Merges the clocks that an earlier incarnation saved. Ignores bytes that are corrupt or from another run. */
   restore(saved: Uint8Array, runId: number, crc32: Crc32): void {
     if (saved.length < SAVED_HEADER) return
     const view = new DataView(saved.buffer, saved.byteOffset, saved.byteLength)
-    // A longer one may have stood there before.
+    // The file may end with leftover bytes of a longer, older record.
     const end = SAVED_HEADER + view.getUint16(20, true)
     if (view.getUint32(0, true) !== crc32(saved.subarray(4, end)) || view.getUint32(4, true) !== runId) return
     this.#lamport = Math.max(this.#lamport, view.getUint32(8, true))
-    if (this.#own !== null) this.#learn(this.#own, view.getUint32(12, true), view.getUint32(16, true), 0)
-    this.#learnAll(saved, SAVED_HEADER, end)
+    if (this.#ownCode !== null) this.#mergeEntry(this.#ownCode, view.getUint32(12, true), view.getUint32(16, true), 0)
+    this.#mergeVector(saved, SAVED_HEADER, end)
   }
 
-  #learnAll(bytes: Uint8Array, start: number, end: number): void {
+  #mergeVector(bytes: Uint8Array, start: number, end: number): void {
     const reader = new VarintReader(bytes, start)
     while (reader.at < end) {
       const code = (bytes[reader.at] ?? 0) | ((bytes[reader.at + 1] ?? 0) << 8)
       reader.at += 2
       const packed = reader.next()
       const count = reader.next()
-      const earlier = packed % 2 === 1 ? reader.next() : 0
-      const known = this.#table[code >>> NUMBER_BITS]?.[code % NUMBERS]
-      // Nearly always.
-      if (known !== undefined && known.life === packed >>> 1 && count <= known.count && earlier <= known.earlier) continue
-      this.#learn(code, packed >>> 1, count, earlier)
+      const previousCount = packed % 2 === 1 ? reader.next() : 0
+      const entry = this.#table[code >>> NUMBER_BITS]?.[code % NUMBERS]
+      // Fast path: the entry is nothing new.
+      if (entry !== undefined && entry.incarnation === packed >>> 1 && count <= entry.count && previousCount <= entry.previousCount)
+        continue
+      this.#mergeEntry(code, packed >>> 1, count, previousCount)
     }
   }
 
-  #learn(code: number, life: number, count: number, earlier: number): void {
-    // What it did itself in this life it knows best.
-    if (code === this.#own && life >= this.#life) {
-      if (earlier > 0) this.#learn(code, life - 1, earlier, 0)
+  #mergeEntry(code: number, incarnation: number, count: number, previousCount: number): void {
+    // The local counter is authoritative for this endpoint's current incarnation.
+    if (code === this.#ownCode && incarnation >= this.#incarnation) {
+      if (previousCount > 0) this.#mergeEntry(code, incarnation - 1, previousCount, 0)
       return
     }
     const row = this.#table[code >>> NUMBER_BITS]
-    // Bytes that no sender of ours would write.
+    // The code is invalid, so the datagram is malformed.
     if (row === undefined) return
-    const known = row[code % NUMBERS]
-    if (known === undefined) {
-      if (this.#known.length >= MOST_KNOWN) return
-      const first = { code, life, count, earlier }
+    const entry = row[code % NUMBERS]
+    if (entry === undefined) {
+      if (this.#entries.length >= MAX_VECTOR_ENTRIES) return
+      const first = { code, incarnation, count, previousCount }
       row[code % NUMBERS] = first
-      this.#known.push(first)
-      this.#past = null
+      this.#entries.push(first)
+      this.#encodedVector = null
       return
     }
-    if (life === known.life) {
-      if (count <= known.count && earlier <= known.earlier) return
-      known.count = Math.max(known.count, count)
-      known.earlier = Math.max(known.earlier, earlier)
-    } else if (life > known.life) {
-      known.earlier = life === known.life + 1 ? Math.max(earlier, known.count) : earlier
-      known.life = life
-      known.count = count
+    if (incarnation === entry.incarnation) {
+      if (count <= entry.count && previousCount <= entry.previousCount) return
+      entry.count = Math.max(entry.count, count)
+      entry.previousCount = Math.max(entry.previousCount, previousCount)
+    } else if (incarnation > entry.incarnation) {
+      entry.previousCount = incarnation === entry.incarnation + 1 ? Math.max(previousCount, entry.count) : previousCount
+      entry.incarnation = incarnation
+      entry.count = count
     } else {
-      if (life < known.life - 1 || count <= known.earlier) return
-      known.earlier = count
+      if (incarnation < entry.incarnation - 1 || count <= entry.previousCount) return
+      entry.previousCount = count
     }
-    this.#past = null
+    this.#encodedVector = null
   }
 }
 
-const NOTHING = new Uint8Array(0)
+const EMPTY_VECTOR = new Uint8Array(0)
 
-/** Both may have begun again at 0, after 49 days. */
+/** Compares 32-bit times, which wrap around every 49 days. */
 function isLater(sentMs: number, nowMs: number): boolean {
   return ((sentMs - nowMs) | 0) > 0
 }
 
-/** As people read it; see `event-names.ts`. */
-export function stampText(id: EndpointId, { life, count, lamport, past, start = 0, end = past.length }: Omit<SentAt, 'wallMs'>): string {
-  const words = [`${lamport}`, nameOfEvent(id, life, count)]
-  const reader = new VarintReader(past, start)
+/** Formats a timestamp as the text that `protocol/event-stamps.ts` defines. */
+export function formatStamp(
+  id: EndpointId,
+  { incarnation, count, lamport, vector, start = 0, end = vector.length }: Omit<SendTimestamp, 'wallMs'>,
+): string {
+  const words = [`${lamport}`, formatEventName(id, incarnation, count)]
+  const reader = new VarintReader(vector, start)
   while (reader.at < end) {
-    const other = idOf((past[reader.at] ?? 0) | ((past[reader.at + 1] ?? 0) << 8))
+    const other = idOf((vector[reader.at] ?? 0) | ((vector[reader.at + 1] ?? 0) << 8))
     reader.at += 2
     const packed = reader.next()
-    const known = Math.floor(packed / 2)
-    words.push(nameOfEvent(other, known, reader.next()))
-    if (packed % 2 === 1) words.push(nameOfEvent(other, known - LIVES_APART + 1, reader.next()))
+    const entry = Math.floor(packed / 2)
+    words.push(formatEventName(other, entry, reader.next()))
+    if (packed % 2 === 1) words.push(formatEventName(other, entry - TRACKED_INCARNATIONS + 1, reader.next()))
   }
   return words.join(' ')
 }

@@ -1,14 +1,14 @@
 /**
- * The pure half of a node: what stands between a machine and its host. Datagrams and finished writes go in, a turn's
- * datagrams and writes come out; the host (a process, or the simulator) owns sockets, files and time.
+ * The I/O-free runtime around a machine. Takes datagrams and completed writes, and returns the datagrams and writes of each turn. The host
+ * (a process or the simulator) owns sockets, files and time.
  */
 import { assert } from '../machine/assert.ts'
-import type { ClockRule } from '../machine/clock-rule.ts'
-import { encodeBriefly } from '../machine/codec.ts'
+import type { ClockBug } from '../machine/clock-rule.ts'
+import { encodeTransient } from '../machine/codec.ts'
 import type {
-  Chore,
   Control,
   EndpointId,
+  HostTask,
   Input,
   Machine,
   MachineEvent,
@@ -18,46 +18,46 @@ import type {
   ProcessQuery,
   Stream,
 } from '../machine/contract.ts'
-import { NodeClock } from './clock.ts'
-import { type CoreCounters, Tally } from './counters.ts'
-import { DiskStream } from './disk-stream.ts'
-import { type Crc32, openDatagram, sentAt } from './envelope.ts'
+import { LogicalClock } from './clock.ts'
+import { type CoreCounters, NamedCounters } from './counters.ts'
+import { WalWriter } from './disk-stream.ts'
+import { type Crc32, decodeDatagram, readSendTimestamp } from './envelope.ts'
 import { Fifo } from './fifo.ts'
-import { Gate } from './gates.ts'
+import { DurabilityBarrier } from './gates.ts'
 import { Inbox } from './inbox.ts'
-import { encodeMark, MARK_BYTES } from './log-format.ts'
+import { encodeSyncMark, SYNC_MARK_BYTES } from './log-format.ts'
 import { Outbox } from './outbox.ts'
 import { recoverStream } from './recovery.ts'
 import { isLate } from './tick.ts'
-import { TimeAsks, type TimeFrame } from './time-asks.ts'
+import { ClockOffsetProbe, type TimeFrame } from './time-asks.ts'
 import type { DiskWrite, SegmentDrop, StoredStream, Turn } from './types.ts'
 
-/** Inputs of one ordinary step. A node that wakes late takes all that waits in one. */
+/** Limit on the inputs of a normal step. A node that wakes late takes all queued inputs in one step. */
 const MAX_INPUTS = 256
-/** Controls and finished writes come from our own host, which never has this many. */
-const MAX_URGENT = 65_536
+/** Controls and completed writes come from the local host, which never queues this many. */
+const MAX_PRIORITY_INPUTS = 65_536
 const STREAMS: readonly Stream[] = ['log', 'bulk']
 
 export interface NodeCoreOptions {
   readonly id: EndpointId
   readonly runId: number
-  /** One process can host several groups; 0 unless said. */
+  /** The protocol group, for a process that hosts several. Default 0. */
   readonly group?: number
   readonly incarnation: number
   readonly machine: Machine
   readonly crc32: Crc32
-  /** Whether the host has a disk: a machine without one may store nothing. */
+  /** Whether the host has a disk. Without one, the machine must not store records. */
   readonly durable: boolean
-  /** How long a segment of a stream gets; as `segments.ts` has it, unless said. */
+  /** Target size of a write-ahead log segment. Default: SEGMENT_BYTES. */
   readonly segmentBytes?: number
-  /** A known-bad variant of the clock; none if left out. */
-  readonly clockRule?: ClockRule
-  /** The machine's events say when they happened: each has a `stamp`. */
-  readonly stamps?: true
+  /** A known-bad variant of the logical clock. Default: none. */
+  readonly clockBug?: ClockBug
+  /** Whether to add a logical timestamp (`stamp`) to each machine event. */
+  readonly stampEvents?: true
 }
 
-/** What the host does with its files before it lets the node speak: cut each to `keep`, sync, write the mark. */
-export interface Recovered {
+/** Instructions for the host before the first turn: truncate each stream to `keep`, fsync it, and write its sync mark. */
+export interface RecoveryResult {
   readonly keep: Readonly<Record<Stream, number>>
   /** Bytes of torn tail, both streams together. */
   readonly tornBytes: number
@@ -68,20 +68,20 @@ export class NodeCore {
   readonly id: EndpointId
   readonly #options: NodeCoreOptions
   readonly #machine: Machine
-  /** Of the messages; it has nothing to do with the time that the machine is told. */
-  readonly clock: NodeClock
+  /** The logical clock that stamps messages. Independent of the `nowUs` that the machine receives. */
+  readonly clock: LogicalClock
   readonly #outbox: Outbox
   readonly #inbox: Inbox
-  readonly #urgent = new Fifo<Input>()
-  readonly #gates: Readonly<Record<Stream, Gate>> = { log: new Gate(), bulk: new Gate() }
-  readonly #dropped = new Tally()
-  readonly #timeAsks = new TimeAsks()
+  readonly #priorityInputs = new Fifo<Input>()
+  readonly #barriers: Readonly<Record<Stream, DurabilityBarrier>> = { log: new DurabilityBarrier(), bulk: new DurabilityBarrier() }
+  readonly #dropped = new NamedCounters()
+  readonly #offsetProbes = new ClockOffsetProbe()
   #timeFrames: readonly TimeFrame[] = []
-  readonly #messagesOut = new Tally()
-  #streams: Readonly<Record<Stream, DiskStream>> | null = null
+  readonly #messagesOut = new NamedCounters()
+  #streams: Readonly<Record<Stream, WalWriter>> | null = null
   #events: MachineEvent[] = []
   #results: OperationResult[] = []
-  #chores: Chore[] = []
+  #hostTasks: HostTask[] = []
   #nowUs = Number.NEGATIVE_INFINITY
   #deadlineUs = Number.POSITIVE_INFINITY
   #datagramsIn = 0
@@ -94,96 +94,99 @@ export class NodeCore {
     this.id = id
     this.#options = options
     this.#machine = machine
-    this.clock = new NodeClock(id, incarnation, options.clockRule)
+    this.clock = new LogicalClock(id, incarnation, options.clockBug)
     this.#outbox = new Outbox({ id, runId, group, incarnation, crc32, clock: this.clock })
     this.#inbox = new Inbox((reason) => this.#dropped.add(reason))
   }
 
   /**
-   * Reads what the disk kept and makes it the machine's first input. Call once, before the first turn; with empty streams
+   * Recovers the write-ahead log and queues its records as the machine's first input. Call once before the first turn, with empty streams
    * for an endpoint without a disk. Throws DamagedStream.
    *
-   * What is kept may lie above the mark, in the page cache only, and the machine will treat it as durable: so the host
-   * must sync and mark it before the first turn.
+   * Recovered records above the sync mark may be in the page cache only, yet the machine treats them as durable. So the host must fsync and
+   * mark them before the first turn.
    */
-  recover(stored: Readonly<Record<Stream, StoredStream>>, lostDisk: boolean): Recovered {
+  recover(stored: Readonly<Record<Stream, StoredStream>>, lostDisk: boolean): RecoveryResult {
     assert(this.#streams === null, 'a core recovers once')
     const { runId, crc32, incarnation, segmentBytes } = this.#options
-    for (const { mark } of [stored.log, stored.bulk]) if (mark !== null) this.clock.restore(mark.subarray(MARK_BYTES), runId, crc32)
+    for (const { mark } of [stored.log, stored.bulk]) if (mark !== null) this.clock.restore(mark.subarray(SYNC_MARK_BYTES), runId, crc32)
     const log = recoverStream('log', stored.log, crc32)
     const bulk = recoverStream('bulk', stored.bulk, crc32)
     this.#streams = {
-      log: new DiskStream('log', log, crc32, segmentBytes),
-      bulk: new DiskStream('bulk', bulk, crc32, segmentBytes),
+      log: new WalWriter('log', log, crc32, segmentBytes),
+      bulk: new WalWriter('bulk', bulk, crc32, segmentBytes),
     }
     for (const [stream, { tornBytes }] of [['log', log] as const, ['bulk', bulk] as const]) {
       if (tornBytes > 0) this.#events.push({ type: 'torn-tail', stream, bytes: tornBytes })
     }
-    this.#urgent.push({ kind: 'start', log: log.records, bulk: bulk.records, lostDisk, incarnation })
+    this.#priorityInputs.push({ kind: 'start', log: log.records, bulk: bulk.records, lostDisk, incarnation })
     return {
       keep: { log: log.length, bulk: bulk.length },
       tornBytes: log.tornBytes + bulk.tornBytes,
-      marks: { log: this.#timed(encodeMark(log.length, crc32)), bulk: this.#timed(encodeMark(bulk.length, crc32)) },
+      marks: {
+        log: this.#withSavedClock(encodeSyncMark(log.length, crc32)),
+        bulk: this.#withSavedClock(encodeSyncMark(bulk.length, crc32)),
+      },
     }
   }
 
-  /** A datagram from the endpoint whose virtual address it came from. Bad ones are counted and forgotten, and answer false. */
+  /** Queues a datagram; `from` is derived from its source address. Returns false for an invalid datagram, which is counted and dropped. */
   receive(from: EndpointId, bytes: Uint8Array): boolean {
     this.#datagramsIn++
     this.#bytesIn += bytes.length
     const { runId, group = 0, crc32 } = this.#options
-    const opened = openDatagram(bytes, { runId, group, to: this.id, from }, crc32)
+    const opened = decodeDatagram(bytes, { runId, group, to: this.id, from }, crc32)
     if (opened.ok) {
-      this.clock.hear(from, sentAt(bytes))
-      if (opened.header.kind === 'time') this.#timeAsks.take(from, opened.payload)
-      else this.#inbox.take(opened.header, opened.payload)
+      this.clock.onReceive(from, readSendTimestamp(bytes))
+      if (opened.header.kind === 'time') this.#offsetProbes.receive(from, opened.payload)
+      else this.#inbox.add(opened.header, opened.payload)
     } else this.#dropped.add(opened.reason)
     return opened.ok
   }
 
   control(control: Control): void {
-    this.#urge({ kind: 'control', control })
+    this.#pushPriorityInput({ kind: 'control', control })
   }
 
-  /** The host synced the write that ends at this position, and its mark. */
+  /** Reports that the write ending at this position is synced, and its sync mark written. */
   stored(stream: Stream, upTo: number): void {
-    const disk = this.#started()[stream]
+    const disk = this.#recoveredStreams()[stream]
     const before = disk.durable
     disk.stored(upTo)
-    // A drop notice is a write without records, of which the machine knows nothing.
-    if (upTo > before) this.#urge({ kind: 'stored', stream, upTo })
+    // A drop notice is a write without records, so the machine is not notified.
+    if (upTo > before) this.#pushPriorityInput({ kind: 'stored', stream, upTo })
   }
 
-  /** Inputs that wait for a turn. */
+  /** Number of inputs waiting for a turn. */
   get pending(): number {
-    return this.#urgent.length + this.#inbox.length
+    return this.#priorityInputs.length + this.#inbox.length
   }
 
-  /** When a turn is wanted even if nothing comes, by the machine or by datagrams that wait to leave: absolute, in `nowUs` time. */
+  /** The absolute time of the next turn that the machine or paced datagrams need, on the `nowUs` clock. */
   get deadlineUs(): number {
     return Math.min(this.#deadlineUs, this.#outbox.nextUs)
   }
 
-  /** Takes what waits into one step, and says what to send and write. AssertionFailed passes through: then the node must halt. */
+  /** Steps the machine with the queued inputs, and returns what to send and write. If this throws AssertionFailed, the node must halt. */
   turn(nowUs: number, wallMs: number): Turn {
     assert(nowUs >= this.#nowUs, 'monotonic time never goes back')
     this.#nowUs = nowUs
-    this.clock.turn(wallMs)
-    this.#timeFrames = this.#timeAsks.turn(wallMs)
+    this.clock.beginTurn(wallMs)
+    this.#timeFrames = this.#offsetProbes.turn(wallMs)
     const due = nowUs >= this.#deadlineUs
     if (isLate(nowUs, this.#deadlineUs)) {
-      this.#step(nowUs, wallMs, this.#take(Number.POSITIVE_INFINITY, nowUs))
+      this.#step(nowUs, wallMs, this.#takeInputs(Number.POSITIVE_INFINITY, nowUs))
       if (nowUs >= this.#deadlineUs) this.#step(nowUs, wallMs, [{ kind: 'tick' }])
     } else {
-      const inputs = this.#take(due ? MAX_INPUTS - 1 : MAX_INPUTS, nowUs)
+      const inputs = this.#takeInputs(due ? MAX_INPUTS - 1 : MAX_INPUTS, nowUs)
       if (due) inputs.push({ kind: 'tick' })
       this.#step(nowUs, wallMs, inputs)
     }
-    return this.#finish()
+    return this.#finishTurn()
   }
 
   inspect(query: ProcessQuery): unknown {
-    return query.what === 'offset' ? this.#timeAsks.ask(query.of, query.fresh) : this.#machine.inspect(query)
+    return query.what === 'offset' ? this.#offsetProbes.sample(query.of, query.fresh) : this.#machine.inspect(query)
   }
 
   get counters(): CoreCounters {
@@ -194,35 +197,35 @@ export class NodeCore {
       bytesOut: this.#bytesOut,
       dropped: this.#dropped.record,
       messagesOut: this.#messagesOut.record,
-      receivedBeforeSent: this.clock.early.wall,
-      receivedBeforeSentLamport: this.clock.early.lamport,
+      receivedBeforeSent: this.clock.receivedBeforeSent.wall,
+      receivedBeforeSentLamport: this.clock.receivedBeforeSent.lamport,
     }
   }
 
-  #started(): Readonly<Record<Stream, DiskStream>> {
+  #recoveredStreams(): Readonly<Record<Stream, WalWriter>> {
     assert(this.#streams !== null, 'a core recovers before it takes a turn')
     return this.#streams
   }
 
-  #urge(input: Input): void {
-    assert(this.#urgent.length < MAX_URGENT, 'controls and finished writes stay within their bound')
-    this.#urgent.push(input)
+  #pushPriorityInput(input: Input): void {
+    assert(this.#priorityInputs.length < MAX_PRIORITY_INPUTS, 'controls and finished writes stay within their bound')
+    this.#priorityInputs.push(input)
   }
 
-  /** The start, finished writes and controls first: they are few, and what waits for them is not. */
-  #take(most: number, nowUs: number): Input[] {
+  /** Takes the start input, completed writes and controls before messages: they are few, and much depends on them. */
+  #takeInputs(max: number, nowUs: number): Input[] {
     const inputs: Input[] = []
-    while (inputs.length < most) {
-      const input = this.#urgent.shift()
+    while (inputs.length < max) {
+      const input = this.#priorityInputs.shift()
       if (input === undefined) break
       inputs.push(input)
     }
-    this.#inbox.drainInto(inputs, most, nowUs)
+    this.#inbox.drainInto(inputs, max, nowUs)
     return inputs
   }
 
   #step(nowUs: number, wallMs: number, inputs: readonly Input[]): void {
-    const streams = this.#started()
+    const streams = this.#recoveredStreams()
     if (inputs.length === 0) return
     const output = this.#machine.step({ nowUs, wallMs, inputs })
     for (const record of output.store) {
@@ -230,28 +233,28 @@ export class NodeCore {
       streams[record.stream].append(record.bytes)
     }
     for (const { stream, upTo } of output.compact) streams[stream].compact(upTo)
-    this.#post(output, streams)
+    this.#queueMessages(output, streams)
     this.#deadlineUs = output.deadlineUs
-    const { stamps } = this.#options
-    for (const event of output.events) this.#events.push(stamps === undefined ? event : { ...event, stamp: this.clock.stamp() })
+    const { stampEvents } = this.#options
+    for (const event of output.events) this.#events.push(stampEvents === undefined ? event : { ...event, stamp: this.clock.stamp() })
     for (const result of output.results) this.#results.push(result)
-    for (const chore of output.chores) this.#chores.push(chore)
+    for (const task of output.hostTasks) this.#hostTasks.push(task)
   }
 
-  #post(output: Output, streams: Readonly<Record<Stream, DiskStream>>): void {
+  #queueMessages(output: Output, streams: Readonly<Record<Stream, WalWriter>>): void {
     if (output.send.length === 0 && output.sendAfter.length === 0) return
-    // A broadcast is one message object and many destinations: encoded once. Encoded now, so that what waits at a gate is
-    // what the machine said then, whatever becomes of its objects.
+    // Encode a broadcast only once. Encode immediately, so that later mutation of the object cannot change a message that waits for an
+    // fsync.
     const encoded = new Map<Message, Uint8Array>()
     const bytesOf = (message: Message): Uint8Array => {
-      const bytes = encoded.get(message) ?? encodeBriefly(message)
+      const bytes = encoded.get(message) ?? encodeTransient(message)
       encoded.set(message, bytes)
       return bytes
     }
     for (const { to, message } of output.send) this.#send(to, message.type, bytesOf(message))
     for (const { to, message, stream, upTo } of output.sendAfter) {
       assert(upTo <= streams[stream].appended, 'a gated message waits for a record that exists')
-      if (!this.#gates[stream].hold({ to, type: message.type, bytes: bytesOf(message), upTo })) this.#dropped.add('gate-full')
+      if (!this.#barriers[stream].hold({ to, type: message.type, bytes: bytesOf(message), upTo })) this.#dropped.add('gate-full')
     }
   }
 
@@ -262,30 +265,30 @@ export class NodeCore {
     else this.#dropped.add(fate)
   }
 
-  #finish(): Turn {
-    const streams = this.#started()
+  #finishTurn(): Turn {
+    const streams = this.#recoveredStreams()
     const writes: DiskWrite[] = []
     const drops: SegmentDrop[] = []
     for (const stream of STREAMS) {
-      for (const { to, type, bytes } of this.#gates[stream].release(streams[stream].durable)) this.#send(to, type, bytes)
-      const before = streams[stream].drop()
+      for (const { to, type, bytes } of this.#barriers[stream].release(streams[stream].durable)) this.#send(to, type, bytes)
+      const before = streams[stream].takeDropOffset()
       if (before !== null) drops.push({ stream, before })
-      const write = streams[stream].next()
-      if (write !== null) writes.push({ ...write, mark: this.#timed(write.mark) })
+      const write = streams[stream].nextWrite()
+      if (write !== null) writes.push({ ...write, mark: this.#withSavedClock(write.mark) })
     }
     const datagrams = this.#outbox.flush(this.#nowUs)
-    for (const { to, payload } of this.#timeFrames) datagrams.push(this.#outbox.alone('time', to, payload))
-    for (const { bytes } of datagrams) this.#count(bytes)
+    for (const { to, payload } of this.#timeFrames) datagrams.push(this.#outbox.packUnpaced('time', to, payload))
+    for (const { bytes } of datagrams) this.#countSent(bytes)
     const { deadlineUs } = this
-    const turn: Turn = { datagrams, writes, drops, deadlineUs, events: this.#events, results: this.#results, chores: this.#chores }
+    const turn: Turn = { datagrams, writes, drops, deadlineUs, events: this.#events, results: this.#results, hostTasks: this.#hostTasks }
     this.#events = []
     this.#results = []
-    if (this.#chores.length > 0) this.#chores = []
+    if (this.#hostTasks.length > 0) this.#hostTasks = []
     return turn
   }
 
-  /** A mark with the clock behind it: who starts from this disk knows what its earlier life knew. */
-  #timed(mark: Uint8Array): Uint8Array {
+  /** Appends the logical clock to a sync mark, so that the next incarnation can restore it. */
+  #withSavedClock(mark: Uint8Array): Uint8Array {
     const { runId, crc32 } = this.#options
     const saved = this.clock.save(runId, crc32)
     const bytes = new Uint8Array(mark.length + saved.length)
@@ -294,7 +297,7 @@ export class NodeCore {
     return bytes
   }
 
-  #count(bytes: Uint8Array): void {
+  #countSent(bytes: Uint8Array): void {
     this.#datagramsOut++
     this.#bytesOut += bytes.length
   }

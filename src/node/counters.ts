@@ -1,5 +1,5 @@
-/** Counts by name, for people and for the bounds of a run. */
-export class Tally {
+/** Named counters, and the traffic counters of a node. */
+export class NamedCounters {
   readonly #counts = new Map<string, number>()
 
   add(name: string, by = 1): void {
@@ -17,12 +17,15 @@ export interface CoreCounters {
   readonly bytesIn: number
   readonly bytesOut: number
   /**
-   * By reason. In: `short version crc run receiver sender malformed inbox-full fragment` (a message whose fragments did not
-   * come together). Out: `too-large outbox-full gate-full`.
+   * Drops by reason. Inbound: `short version crc run receiver sender malformed inbox-full fragment` (a message that could not be
+   * reassembled). Outbound: `too-large outbox-full gate-full`.
    */
   readonly dropped: Readonly<Record<string, number>>
   readonly messagesOut: Readonly<Record<string, number>>
-  /** Datagrams that came before they were sent, if one believes the wall clocks of the two; and by Lamport time, which never happens. */
+  /**
+   * Number of datagrams that seem to have arrived before they were sent, by wall clock and by Lamport time. The latter is 0 with a correct
+   * clock.
+   */
   readonly receivedBeforeSent: number
   readonly receivedBeforeSentLamport: number
 }

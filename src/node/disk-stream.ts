@@ -1,46 +1,49 @@
-/** One stream on its way to the disk: one write in flight, and everything that comes meanwhile joins the next (natural group commit). */
+/**
+ * Batches the records of one write-ahead log stream. One write is in flight at a time, and records that arrive meanwhile join the next
+ * (group commit).
+ */
 import { assert } from '../machine/assert.ts'
 import type { Stream } from '../machine/contract.ts'
 import type { Crc32 } from './envelope.ts'
 import { Fifo } from './fifo.ts'
-import { type Batch, encodeBatch, encodeDropNotice, encodeMark } from './log-format.ts'
-import { SEGMENT_BYTES, Segments } from './segments.ts'
-import { Slab } from './slab.ts'
+import { encodeBatch, encodeDropNotice, encodeSyncMark, type WalBatch } from './log-format.ts'
+import { SEGMENT_BYTES, SegmentIndex } from './segments.ts'
+import { SlabAllocator } from './slab.ts'
 import type { DiskWrite, RecoveredStream } from './types.ts'
 
-/** A batch closes once it holds this much, so that one write never stalls the loop. */
+/** Limit on a batch, so that one write never stalls the event loop. */
 const MAX_BATCH_BYTES = 1024 * 1024
-/** A machine that stores faster than its disk for this long has lost its own bounds. */
+/** Limit on unwritten records. A machine that exceeds it lacks backpressure. */
 const MAX_QUEUED_BYTES = 256 * 1024 * 1024
 
-export class DiskStream {
+export class WalWriter {
   readonly #stream: Stream
   readonly #crc32: Crc32
-  readonly #segments: Segments
+  readonly #segments: SegmentIndex
   readonly #queued = new Fifo<Uint8Array>()
-  readonly #slab = new Slab()
+  readonly #slab = new SlabAllocator()
   #queuedBytes = 0
   #length: number
   #lastCrc: number
   #appended: number
   #durable: number
   #inFlight: DiskWrite | null = null
-  /** What is before this offset is needed no more. */
-  #unneeded: number
-  /** The newest offset that a drop notice in the stream names, and whether that notice is durable. */
-  #noticed: number
+  /** Data before this offset has been compacted and may be deleted. */
+  #obsoleteBefore: number
+  /** The offset in the latest drop notice, and whether that notice is durable. */
+  #noticeOffset: number
   #noticeDurable = true
 
   constructor(stream: Stream, recovered: RecoveredStream, crc32: Crc32, segmentBytes = SEGMENT_BYTES) {
     this.#stream = stream
     this.#crc32 = crc32
-    this.#segments = new Segments(recovered.segments, segmentBytes)
+    this.#segments = new SegmentIndex(recovered.segments, segmentBytes)
     this.#length = recovered.length
     this.#lastCrc = recovered.lastCrc
     this.#appended = recovered.records.length
     this.#durable = recovered.records.length
-    this.#unneeded = recovered.dropped
-    this.#noticed = recovered.dropped
+    this.#obsoleteBefore = recovered.dropped
+    this.#noticeOffset = recovered.dropped
   }
 
   /** The position of the last record the machine stored, durable or not. */
@@ -60,17 +63,17 @@ export class DiskStream {
     assert(this.#queuedBytes <= MAX_QUEUED_BYTES, () => `records wait for the ${this.#stream} disk within their bound`)
   }
 
-  /** Nothing up to and including this record is needed any more. */
+  /** Marks all records up to and including this position as obsolete. */
   compact(upTo: number): void {
     assert(upTo <= this.#appended, 'only what was stored is needed no more')
-    this.#unneeded = Math.max(this.#unneeded, this.#segments.holding(upTo))
+    this.#obsoleteBefore = Math.max(this.#obsoleteBefore, this.#segments.oldestNeeded(upTo))
   }
 
-  /** The next batch, unless one is in flight or nothing waits. */
-  next(): DiskWrite | null {
+  /** Returns the next batch, or null if a write is in flight or nothing is queued. */
+  nextWrite(): DiskWrite | null {
     if (this.#inFlight !== null) return null
-    // First, for it is short, and rare: once a segment at most.
-    if (this.#unneeded > this.#noticed) return this.#notice()
+    // A drop notice goes first: it is short, and occurs at most once per segment.
+    if (this.#obsoleteBefore > this.#noticeOffset) return this.#writeDropNotice()
     if (this.#queued.length === 0) return null
     const records: Uint8Array[] = []
     let size = 0
@@ -84,7 +87,7 @@ export class DiskStream {
     return this.#write(encodeBatch(records, this.#length, this.#lastCrc, this.#crc32, this.#slab), records.length)
   }
 
-  /** The write in flight is durable. */
+  /** Reports that the write in flight is durable. */
   stored(upTo: number): void {
     assert(this.#inFlight?.upTo === upTo, () => `the host reports the ${this.#stream} write that is in flight`)
     this.#inFlight = null
@@ -93,28 +96,28 @@ export class DiskStream {
   }
 
   /**
-   * The offset before which whole segments may be deleted now; null when there are none, or when that was said. Not before the stream itself
-   * says so, or a later start would take what is gone for lost.
+   * Returns the offset before which segments may now be deleted, or null if there is nothing new. Waits for the drop notice to be durable;
+   * otherwise recovery would take the missing segments for data loss.
    */
-  drop(): number | null {
-    if (!this.#noticeDurable || this.#segments.first >= this.#noticed) return null
-    this.#segments.drop(this.#noticed)
-    return this.#noticed
+  takeDropOffset(): number | null {
+    if (!this.#noticeDurable || this.#segments.startOffset >= this.#noticeOffset) return null
+    this.#segments.drop(this.#noticeOffset)
+    return this.#noticeOffset
   }
 
-  #notice(): DiskWrite {
-    this.#noticed = this.#unneeded
+  #writeDropNotice(): DiskWrite {
+    this.#noticeOffset = this.#obsoleteBefore
     this.#noticeDurable = false
-    return this.#write(encodeDropNotice(this.#noticed, this.#length, this.#lastCrc, this.#crc32, this.#slab), 0)
+    return this.#write(encodeDropNotice(this.#noticeOffset, this.#length, this.#lastCrc, this.#crc32, this.#slab), 0)
   }
 
-  #write({ bytes, crc }: Batch, records: number): DiskWrite {
+  #write({ bytes, crc }: WalBatch, records: number): DiskWrite {
     const offset = this.#length
     const upTo = this.#appended - this.#queued.length
-    const segment = this.#segments.taking(offset, upTo - records)
+    const segment = this.#segments.segmentForWrite(offset, upTo - records)
     this.#length += bytes.length
     this.#lastCrc = crc
-    this.#inFlight = { stream: this.#stream, segment, offset, bytes, upTo, mark: encodeMark(this.#length, this.#crc32, this.#slab) }
+    this.#inFlight = { stream: this.#stream, segment, offset, bytes, upTo, mark: encodeSyncMark(this.#length, this.#crc32, this.#slab) }
     return this.#inFlight
   }
 }

@@ -1,30 +1,29 @@
 /**
- * What every datagram between endpoints wears. Little-endian:
+ * The envelope of every datagram between endpoints. Little-endian:
  *
  *   0 magic u16 · 2 version u8 · 3 kind u8 · 4 crc u32 · 8 run u32 · 12 group u16 · 14 incarnation u32 · 18 sequence u32
- *   22 length of `from` u8 · 23 length of `to` u8 · 24 Lamport time u32 · 28 wall clock u32 · 32 length of the past u16
- *   34 from, to (ASCII) · past · payload
+ *   22 length of `from` u8 · 23 length of `to` u8 · 24 Lamport time u32 · 28 wall clock u32 · 32 length of the vector clock u16
+ *   34 from, to (ASCII) · vector clock · payload
  *
- * The past is the vector of the sender's clock, without its own place: that is incarnation and sequence (clock.ts).
- *
- * The CRC32 covers everything but itself; the first four bytes are its seed. The incarnation keys reassembly only: a message that its
- * sender sent before it crashed is legal, as in every asynchronous network.
+ * The vector clock omits the sender's own entry, which is incarnation and sequence. The CRC32 covers everything but itself, with the first
+ * four bytes as its seed. The incarnation does not fence: a message sent before a crash may still be delivered, as in any asynchronous
+ * network.
  */
 import { assert } from '../machine/assert.ts'
 import type { EndpointId } from '../machine/contract.ts'
-import type { SentAt } from './clock.ts'
-import { Slab } from './slab.ts'
+import type { SendTimestamp } from './clock.ts'
+import { SlabAllocator } from './slab.ts'
 
-/** CRC-32 (IEEE) of these bytes, going on from `seed`. Injected, so that the pure half needs no host library. */
+/** CRC-32 (IEEE) of these bytes, continuing from `seed`. Injected, so that the node core needs no Node library. */
 export type Crc32 = (bytes: Uint8Array, seed?: number) => number
 
 /**
- * macOS refuses more than 9,216 bytes by default. With 7,808 and fewer a datagram takes 8 KiB of Linux's memory, beyond it 16: of those only
- * half as many fit into a socket's buffer.
+ * macOS rejects datagrams above 9,216 bytes by default. On Linux, one of up to 7,808 bytes takes 8 KiB of socket buffer, and a larger one
+ * 16 KiB.
  */
-export const MAX_DATAGRAM = 7800
+export const MAX_DATAGRAM_BYTES = 7800
 
-/** `time`: a question for the wall clock, or its answer (time-asks.ts). */
+/** A `time` envelope is a request or response of the clock offset probe. */
 export type EnvelopeKind = 'messages' | 'fragment' | 'time'
 
 export interface EnvelopeHeader {
@@ -34,74 +33,77 @@ export interface EnvelopeHeader {
   readonly from: EndpointId
   readonly to: EndpointId
   readonly incarnation: number
-  /** The datagram is this event of its sender, counted in each life. */
+  /** The sender's event count for this send, which restarts with each incarnation. */
   readonly sequence: number
-  /** When it was sent, by the sender's clocks. */
+  /** The sender's clocks at the time of sending. */
   readonly time?: EventTime
 }
 
-export type EventTime = Pick<SentAt, 'lamport' | 'wallMs' | 'past'>
+export type EventTime = Pick<SendTimestamp, 'lamport' | 'wallMs' | 'vector'>
 
-/** Whom a receiver expects: everything else is dropped by reason. */
-export interface Expected {
+/** The header values that a receiver requires. Other datagrams are dropped. */
+export interface ExpectedEnvelope {
   readonly runId: number
   readonly group: number
   readonly to: EndpointId
-  /** Who sent it, as its source address says. */
+  /** The sender according to the source address. */
   readonly from: EndpointId
 }
 
-export type EnvelopeDrop = 'short' | 'version' | 'crc' | 'run' | 'receiver' | 'sender' | 'malformed'
+export type EnvelopeDropReason = 'short' | 'version' | 'crc' | 'run' | 'receiver' | 'sender' | 'malformed'
 
-export type Decoded =
+export type DecodedDatagram =
   | { readonly ok: true; readonly header: EnvelopeHeader; readonly payload: Uint8Array }
-  | { readonly ok: false; readonly reason: EnvelopeDrop }
+  | { readonly ok: false; readonly reason: EnvelopeDropReason }
 
 const MAGIC = 0x4253
 const VERSION = 2
-const FIXED = 34
+const FIXED_HEADER_BYTES = 34
 const CRC_AT = 4
 const AFTER_CRC = 8
 const KINDS: readonly EnvelopeKind[] = ['messages', 'fragment', 'time']
-const NO_TIME: EventTime = { lamport: 0, wallMs: 0, past: new Uint8Array(0) }
-/** Of the payload; enough to tell the type of its first message. */
-const FIRST_WORDS = 68
+const NO_TIME: EventTime = { lamport: 0, wallMs: 0, vector: new Uint8Array(0) }
+/** Payload bytes that a trace keeps: enough to read the type of the first message. */
+const PAYLOAD_PREVIEW_BYTES = 68
 
-/** Where the payload of an envelope between these two begins, if it tells so many bytes of the past. */
-export function payloadOffset(from: EndpointId, to: EndpointId, past = 0): number {
-  return FIXED + from.length + to.length + past
+/** Returns the payload's offset in an envelope between these endpoints, given the vector clock's length in bytes. */
+export function payloadOffset(from: EndpointId, to: EndpointId, vector = 0): number {
+  return FIXED_HEADER_BYTES + from.length + to.length + vector
 }
 
-/** The same, read from an envelope. */
+/** Reads the payload's offset from an encoded envelope. */
 export function payloadStart(bytes: Uint8Array): number {
-  return FIXED + (bytes[22] ?? 0) + (bytes[23] ?? 0) + u16(bytes, 32)
+  return FIXED_HEADER_BYTES + (bytes[22] ?? 0) + (bytes[23] ?? 0) + u16(bytes, 32)
 }
 
-/** How many bytes of a datagram tell what it is, with its stamp. It may be none of ours. */
+/** Returns how many leading bytes a trace needs to show a datagram's type and stamp. Accepts foreign datagrams. */
 export function headLength(bytes: Uint8Array): number {
-  return Math.min(bytes.length, u16(bytes, 0) === MAGIC ? payloadStart(bytes) + FIRST_WORDS : FIXED + FIRST_WORDS)
+  return Math.min(
+    bytes.length,
+    u16(bytes, 0) === MAGIC ? payloadStart(bytes) + PAYLOAD_PREVIEW_BYTES : FIXED_HEADER_BYTES + PAYLOAD_PREVIEW_BYTES,
+  )
 }
 
-/** So long a datagram is without the past that its clock tells. That is there to be looked at, and grows with the number of clients. */
-export function lengthWithoutPast(bytes: Uint8Array): number {
-  const isOurs = bytes.length >= FIXED && u16(bytes, 0) === MAGIC && payloadStart(bytes) <= bytes.length
+/** Returns the datagram's length without its vector clock, which serves observation only and grows with the number of clients. */
+export function lengthWithoutVectorClock(bytes: Uint8Array): number {
+  const isOurs = bytes.length >= FIXED_HEADER_BYTES && u16(bytes, 0) === MAGIC && payloadStart(bytes) <= bytes.length
   return isOurs ? bytes.length - u16(bytes, 32) : bytes.length
 }
 
-/** Of a datagram that is ours: when it was sent. */
-export function sentAt(bytes: Uint8Array): SentAt {
+/** Reads the sender's clocks. The envelope must be valid. */
+export function readSendTimestamp(bytes: Uint8Array): SendTimestamp {
   const end = payloadStart(bytes)
   const start = end - u16(bytes, 32)
-  return { life: u32(bytes, 14), count: u32(bytes, 18), lamport: u32(bytes, 24), wallMs: u32(bytes, 28), past: bytes, start, end }
+  return { incarnation: u32(bytes, 14), count: u32(bytes, 18), lamport: u32(bytes, 24), wallMs: u32(bytes, 28), vector: bytes, start, end }
 }
 
-/** An envelope with room for a payload. Fill it from `payloadOffset`, then `seal` it. */
-export function openEnvelope(header: EnvelopeHeader, payloadLength: number, slab = new Slab()): Uint8Array {
-  const { lamport, wallMs, past } = header.time ?? NO_TIME
-  const start = payloadOffset(header.from, header.to, past.length)
-  assert(start + payloadLength <= MAX_DATAGRAM, 'a datagram stays within its bound')
+/** Allocates an envelope and writes its header. Fill in the payload from `payloadOffset`, then call `sealEnvelope`. */
+export function createEnvelope(header: EnvelopeHeader, payloadLength: number, slab = new SlabAllocator()): Uint8Array {
+  const { lamport, wallMs, vector } = header.time ?? NO_TIME
+  const start = payloadOffset(header.from, header.to, vector.length)
+  assert(start + payloadLength <= MAX_DATAGRAM_BYTES, 'a datagram stays within its bound')
   assert(header.from.length < 256 && header.to.length < 256, 'an endpoint id is short')
-  const bytes = slab.take(start + payloadLength)
+  const bytes = slab.allocate(start + payloadLength)
   setU16(bytes, 0, MAGIC)
   bytes[2] = VERSION
   bytes[3] = KINDS.indexOf(header.kind)
@@ -113,43 +115,44 @@ export function openEnvelope(header: EnvelopeHeader, payloadLength: number, slab
   bytes[23] = header.to.length
   setU32(bytes, 24, lamport)
   setU32(bytes, 28, wallMs % 2 ** 32)
-  setU16(bytes, 32, past.length)
-  writeAscii(bytes, FIXED, header.from)
-  writeAscii(bytes, FIXED + header.from.length, header.to)
-  bytes.set(past, start - past.length)
+  setU16(bytes, 32, vector.length)
+  writeAscii(bytes, FIXED_HEADER_BYTES, header.from)
+  writeAscii(bytes, FIXED_HEADER_BYTES + header.from.length, header.to)
+  bytes.set(vector, start - vector.length)
   return bytes
 }
 
-/** Writes the CRC; the bytes may not change after it. */
-export function seal(bytes: Uint8Array, crc32: Crc32): Uint8Array {
+/** Writes the CRC. The bytes must not change afterwards. */
+export function sealEnvelope(bytes: Uint8Array, crc32: Crc32): Uint8Array {
   setU32(bytes, CRC_AT, checksum(bytes, crc32))
   return bytes
 }
 
-/** Answers with the payload (a view) or the first reason to drop it; never throws. */
-export function openDatagram(bytes: Uint8Array, expected: Expected, crc32: Crc32): Decoded {
-  if (bytes.length < FIXED) return { ok: false, reason: 'short' }
+/** Validates a datagram, and returns its payload (a view) or the first reason to drop it. Never throws. */
+export function decodeDatagram(bytes: Uint8Array, expected: ExpectedEnvelope, crc32: Crc32): DecodedDatagram {
+  if (bytes.length < FIXED_HEADER_BYTES) return { ok: false, reason: 'short' }
   if (u16(bytes, 0) !== MAGIC || bytes[2] !== VERSION) return { ok: false, reason: 'version' }
-  // Before any field is believed: a flipped bit is counted as that, not as a foreign run.
+  // Verify the CRC first, so that a flipped bit counts as corruption and not as a foreign run.
   if (u32(bytes, CRC_AT) !== checksum(bytes, crc32)) return { ok: false, reason: 'crc' }
   const runId = u32(bytes, 8)
   if (runId !== expected.runId) return { ok: false, reason: 'run' }
   const fromLength = bytes[22] ?? 0
-  const namesEnd = FIXED + fromLength + (bytes[23] ?? 0)
+  const namesEnd = FIXED_HEADER_BYTES + fromLength + (bytes[23] ?? 0)
   const start = payloadStart(bytes)
   const kind = KINDS[bytes[3] ?? KINDS.length]
   if (kind === undefined || bytes.length < start) return { ok: false, reason: 'malformed' }
   const group = u16(bytes, 12)
   const { from, to } = expected
-  if (!isAscii(bytes, FIXED + fromLength, namesEnd, to) || group !== expected.group) return { ok: false, reason: 'receiver' }
-  if (!isAscii(bytes, FIXED, FIXED + fromLength, from)) return { ok: false, reason: 'sender' }
+  if (!equalsAscii(bytes, FIXED_HEADER_BYTES + fromLength, namesEnd, to) || group !== expected.group)
+    return { ok: false, reason: 'receiver' }
+  if (!equalsAscii(bytes, FIXED_HEADER_BYTES, FIXED_HEADER_BYTES + fromLength, from)) return { ok: false, reason: 'sender' }
   const header = { kind, runId, group, from, to, incarnation: u32(bytes, 14), sequence: u32(bytes, 18) }
   return { ok: true, header, payload: bytes.subarray(start) }
 }
 
-/** What a head says of its envelope, unchecked: the CRC covers bytes that a head does not have. Null for what is not ours. */
-export function readKind(head: Uint8Array): { readonly kind: EnvelopeKind; readonly payloadAt: number } | null {
-  if (head.length < FIXED) return null
+/** Reads the kind from a datagram's first bytes, without the CRC check, which needs all of them. Returns null for a foreign datagram. */
+export function readEnvelopeKind(head: Uint8Array): { readonly kind: EnvelopeKind; readonly payloadAt: number } | null {
+  if (head.length < FIXED_HEADER_BYTES) return null
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength)
   const kind = KINDS[view.getUint8(3)]
   if (view.getUint16(0, true) !== MAGIC || view.getUint8(2) !== VERSION || kind === undefined) return null
@@ -160,7 +163,7 @@ function checksum(bytes: Uint8Array, crc32: Crc32): number {
   return crc32(bytes.subarray(AFTER_CRC), u32(bytes, 0))
 }
 
-// A DataView for each datagram would cost more than the fields.
+// Fields are read by hand, since creating a DataView per datagram would cost more.
 
 function u16(bytes: Uint8Array, at: number): number {
   return (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8)
@@ -188,7 +191,7 @@ function writeAscii(bytes: Uint8Array, at: number, text: string): void {
   }
 }
 
-function isAscii(bytes: Uint8Array, start: number, end: number, text: string): boolean {
+function equalsAscii(bytes: Uint8Array, start: number, end: number, text: string): boolean {
   if (end - start !== text.length) return false
   for (let i = 0; i < text.length; i++) if (bytes[start + i] !== text.charCodeAt(i)) return false
   return true

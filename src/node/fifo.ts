@@ -1,4 +1,6 @@
-/** A first-in first-out queue whose removal does not move what is left (an array's `shift` does, and a node wakes to thousands). */
+/**
+ * A FIFO queue with amortized constant-time removal. An array's `shift` moves all elements, and a resumed node can have thousands queued.
+ */
 export class Fifo<T> {
   #items: T[] = []
   #head = 0
@@ -19,7 +21,7 @@ export class Fifo<T> {
     const item = this.#items[this.#head]
     if (this.#head === this.#items.length) return undefined
     this.#head++
-    // Lets go of what was taken: at once when all is, in bulk otherwise.
+    // Release consumed items: at once if the queue is empty, otherwise in bulk.
     if (this.#head === this.#items.length) {
       this.#items = []
       this.#head = 0

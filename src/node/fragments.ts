@@ -1,16 +1,15 @@
 /**
- * A message too large for one datagram travels as fragments. Each holds, little-endian:
+ * Fragmentation and reassembly of messages that exceed one datagram. Each fragment holds, little-endian:
  *
  *   0 message id u32 · 4 total bytes u32 · 8 index u16 · 10 count u16 · 12 chunk
  *
- * Reassembly is bounded three ways (count, bytes, age): what does not come together in time is forgotten, for a lost
- * message is legal and its sender tries again.
+ * Reassembly is bounded by count, bytes and age. Incomplete messages are discarded, since protocols tolerate loss and retry.
  */
 import type { EndpointId } from '../machine/contract.ts'
 
 export const FRAGMENT_HEADER = 12
-/** The largest message that can leave: values reach 64 KiB, and a machine bounds its batches well below this. */
-export const MAX_MESSAGE = 1024 * 1024
+/** The largest message that can be sent. Values reach 64 KiB, and machines keep their batches well below this limit. */
+export const MAX_MESSAGE_BYTES = 1024 * 1024
 
 export interface Fragment {
   readonly messageId: number
@@ -28,7 +27,7 @@ export function writeFragmentHeader(bytes: Uint8Array, at: number, fragment: Omi
   view.setUint16(10, fragment.count, true)
 }
 
-/** Null for what no sender of ours would write. */
+/** Returns null for a malformed fragment. */
 export function readFragment(payload: Uint8Array): Fragment | null {
   if (payload.length <= FRAGMENT_HEADER) return null
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength)
@@ -37,15 +36,15 @@ export function readFragment(payload: Uint8Array): Fragment | null {
   const index = view.getUint16(8, true)
   const count = view.getUint16(10, true)
   const chunk = payload.subarray(FRAGMENT_HEADER)
-  if (count < 2 || index >= count || total > MAX_MESSAGE || chunk.length >= total) return null
+  if (count < 2 || index >= count || total > MAX_MESSAGE_BYTES || chunk.length >= total) return null
   return { messageId, total, index, count, chunk }
 }
 
 export interface ReassemblyLimits {
-  /** Messages under way at once. */
+  /** Number of messages that may be incomplete at once. */
   readonly messages: number
   readonly bytes: number
-  /** From a message's first fragment, microseconds. */
+  /** Timeout from a message's first fragment. */
   readonly ageUs: number
 }
 
@@ -59,36 +58,36 @@ interface Assembly {
   bytes: number
 }
 
-/** `forgotten` counts messages given up: too old, pushed out by newer ones, or contradicting themselves. */
-export class Reassembly {
+/** `discarded` counts the messages that expired, were evicted, or had inconsistent fragments. */
+export class Reassembler {
   readonly #limits: ReassemblyLimits
-  /** In order of first fragment, so the oldest is the first. */
+  /** Incomplete messages, oldest first. */
   readonly #assemblies = new Map<string, Assembly>()
-  /** Keys of the messages completed last: a late duplicate must not open a message that never completes. */
-  readonly #done = new Set<string>()
+  /** Keys of recently completed messages, so that a late duplicate does not start a reassembly that never completes. */
+  readonly #completed = new Set<string>()
   #bytes = 0
-  forgotten = 0
+  discarded = 0
 
   constructor(limits: ReassemblyLimits = REASSEMBLY_LIMITS) {
     this.#limits = limits
   }
 
-  /** Bytes and messages held now. */
+  /** The number and total size of incomplete messages. */
   get held(): { readonly messages: number; readonly bytes: number } {
     return { messages: this.#assemblies.size, bytes: this.#bytes }
   }
 
-  /** The whole message when this was its last missing piece; null otherwise. */
+  /** Returns the whole message if this fragment completes it, or null. */
   add(from: EndpointId, incarnation: number, fragment: Fragment, nowUs: number): Uint8Array | null {
     const key = `${from}/${incarnation}/${fragment.messageId}`
-    if (this.#done.has(key)) return null
+    if (this.#completed.has(key)) return null
     let assembly = this.#assemblies.get(key)
     if (assembly === undefined) {
       assembly = { total: fragment.total, count: fragment.count, sinceUs: nowUs, chunks: new Map(), bytes: 0 }
       this.#assemblies.set(key, assembly)
     }
     if (assembly.total !== fragment.total || assembly.count !== fragment.count) {
-      this.#forget(key, assembly)
+      this.#discard(key, assembly)
       return null
     }
     if (assembly.chunks.has(fragment.index)) return null
@@ -96,7 +95,7 @@ export class Reassembly {
     assembly.bytes += fragment.chunk.length
     this.#bytes += fragment.chunk.length
     if (assembly.bytes > assembly.total || (assembly.chunks.size === assembly.count && assembly.bytes !== assembly.total)) {
-      this.#forget(key, assembly)
+      this.#discard(key, assembly)
       return null
     }
     if (assembly.chunks.size < assembly.count) {
@@ -104,27 +103,27 @@ export class Reassembly {
       return null
     }
     this.#remove(key, assembly)
-    this.#remember(key)
-    return join(assembly)
+    this.#markCompleted(key)
+    return concatChunks(assembly)
   }
 
-  /** Forgets what began too long ago. */
+  /** Discards the incomplete messages that have timed out. */
   expire(nowUs: number): void {
     for (const [key, assembly] of this.#assemblies) {
       if (nowUs - assembly.sinceUs <= this.#limits.ageUs) return
-      this.#forget(key, assembly)
+      this.#discard(key, assembly)
     }
   }
 
   #enforceBounds(): void {
     for (const [key, assembly] of this.#assemblies) {
       if (this.#assemblies.size <= this.#limits.messages && this.#bytes <= this.#limits.bytes) return
-      this.#forget(key, assembly)
+      this.#discard(key, assembly)
     }
   }
 
-  #forget(key: string, assembly: Assembly): void {
-    this.forgotten++
+  #discard(key: string, assembly: Assembly): void {
+    this.discarded++
     this.#remove(key, assembly)
   }
 
@@ -133,17 +132,17 @@ export class Reassembly {
     this.#bytes -= assembly.bytes
   }
 
-  #remember(key: string): void {
-    this.#done.add(key)
-    if (this.#done.size <= this.#limits.messages) return
-    for (const oldest of this.#done) {
-      this.#done.delete(oldest)
+  #markCompleted(key: string): void {
+    this.#completed.add(key)
+    if (this.#completed.size <= this.#limits.messages) return
+    for (const oldest of this.#completed) {
+      this.#completed.delete(oldest)
       return
     }
   }
 }
 
-function join(assembly: Assembly): Uint8Array {
+function concatChunks(assembly: Assembly): Uint8Array {
   const whole = new Uint8Array(assembly.total)
   let at = 0
   for (let index = 0; index < assembly.count; index++) {

@@ -1,11 +1,11 @@
-/** A message that says "this is on my disk" may not leave before it is: it waits here for its stream's watermark. */
+/** Holds back messages, such as acknowledgements and votes, until the records that they depend on are fsynced. */
 import type { EndpointId } from '../machine/contract.ts'
 import { Fifo } from './fifo.ts'
 
-/** What may wait at one gate; more is dropped, as on any network, while the disk is that far behind. */
-const MAX_GATED_BYTES = 64 * 1024 * 1024
+/** Limit on the bytes held by one barrier. While the disk is this far behind, further messages are dropped. */
+const MAX_HELD_BYTES = 64 * 1024 * 1024
 
-export interface Gated {
+export interface HeldMessage {
   readonly to: EndpointId
   readonly type: string
   readonly bytes: Uint8Array
@@ -13,27 +13,27 @@ export interface Gated {
   readonly upTo: number
 }
 
-/** One stream's gate. What waits leaves in the order it came, so a lower watermark behind a higher one waits too. */
-export class Gate {
-  readonly #waiting = new Fifo<Gated>()
+/** The barrier of one stream. Messages leave in FIFO order, so one with a lower position can wait behind a higher one. */
+export class DurabilityBarrier {
+  readonly #waiting = new Fifo<HeldMessage>()
   #bytes = 0
 
-  /** Takes it, or answers false when the gate is full. */
-  hold(gated: Gated): boolean {
-    if (this.#bytes + gated.bytes.length > MAX_GATED_BYTES) return false
-    this.#waiting.push(gated)
-    this.#bytes += gated.bytes.length
+  /** Returns false if the barrier is full. */
+  hold(message: HeldMessage): boolean {
+    if (this.#bytes + message.bytes.length > MAX_HELD_BYTES) return false
+    this.#waiting.push(message)
+    this.#bytes += message.bytes.length
     return true
   }
 
-  /** Everything at the front that this watermark sets free. */
-  release(durable: number): Gated[] {
-    const free: Gated[] = []
+  /** Removes and returns the leading messages whose records are durable. */
+  release(durable: number): HeldMessage[] {
+    const released: HeldMessage[] = []
     for (let first = this.#waiting.peek(); first !== undefined && first.upTo <= durable; first = this.#waiting.peek()) {
-      free.push(first)
+      released.push(first)
       this.#bytes -= first.bytes.length
       this.#waiting.shift()
     }
-    return free
+    return released
   }
 }

@@ -1,16 +1,16 @@
-/** What came over the network and waits for a turn, within bounds: a node that cannot keep up drops, as its kernel would. */
-import { decodeBriefly } from '../machine/codec.ts'
+/** The bounded queue of received messages that wait for a turn. A node that cannot keep up drops messages, as its kernel would. */
+import { decodeZeroCopy } from '../machine/codec.ts'
 import type { EndpointId, Input } from '../machine/contract.ts'
 import type { EnvelopeHeader } from './envelope.ts'
 import { Fifo } from './fifo.ts'
-import { type Fragment, Reassembly, readFragment } from './fragments.ts'
+import { type Fragment, Reassembler, readFragment } from './fragments.ts'
 import { endOfValue } from './message-shape.ts'
-import { placesOf } from './outbox.ts'
+import { messageRangesOf } from './outbox.ts'
 
 const MAX_WAITING = 32_768
 const MAX_WAITING_BYTES = 32 * 1024 * 1024
 
-type Waiting =
+type InboxItem =
   | { readonly kind: 'message'; readonly from: EndpointId; readonly message: unknown; readonly size: number }
   | {
       readonly kind: 'fragment'
@@ -24,10 +24,10 @@ type InboxDrop = 'malformed' | 'inbox-full' | 'fragment'
 
 export class Inbox {
   readonly #drop: (reason: InboxDrop) => void
-  readonly #waiting = new Fifo<Waiting>()
-  readonly #reassembly = new Reassembly()
+  readonly #waiting = new Fifo<InboxItem>()
+  readonly #reassembly = new Reassembler()
   #bytes = 0
-  #forgotten = 0
+  #reportedDiscards = 0
 
   constructor(drop: (reason: InboxDrop) => void) {
     this.#drop = drop
@@ -37,8 +37,8 @@ export class Inbox {
     return this.#waiting.length
   }
 
-  /** The payload of an envelope that was meant for us. */
-  take(header: EnvelopeHeader, payload: Uint8Array): void {
+  /** Queues the contents of a validated envelope. */
+  add(header: EnvelopeHeader, payload: Uint8Array): void {
     const { from, incarnation } = header
     if (header.kind === 'fragment') {
       const fragment = readFragment(payload)
@@ -46,22 +46,22 @@ export class Inbox {
       else this.#push({ kind: 'fragment', from, incarnation, fragment, size: payload.length })
       return
     }
-    const places = placesOf(payload)
-    if (places === null) {
+    const ranges = messageRangesOf(payload)
+    if (ranges === null) {
       this.#drop('malformed')
       return
     }
-    for (const { start, end } of places) {
-      const read = unpack(payload, start, end)
+    for (const { start, end } of ranges) {
+      const read = tryDecode(payload, start, end)
       if (read.ok) this.#push({ kind: 'message', from, message: read.value, size: end - start })
       else this.#drop('malformed')
     }
   }
 
-  /** Moves what waits into a step's inputs. Fragments age in this time, so what came while the process slept is new. */
-  drainInto(inputs: Input[], most: number, nowUs: number): void {
+  /** Moves queued messages into a step's inputs. Fragments start to age here, so those that arrived during a pause do not expire. */
+  drainInto(inputs: Input[], max: number, nowUs: number): void {
     this.#reassembly.expire(nowUs)
-    while (inputs.length < most) {
+    while (inputs.length < max) {
       const next = this.#waiting.shift()
       if (next === undefined) break
       this.#bytes -= next.size
@@ -71,27 +71,31 @@ export class Inbox {
       }
       const whole = this.#reassembly.add(next.from, next.incarnation, next.fragment, nowUs)
       if (whole === null) continue
-      const read = unpack(whole)
+      const read = tryDecode(whole)
       if (read.ok) inputs.push({ kind: 'message', from: next.from, message: read.value })
       else this.#drop('malformed')
     }
-    for (; this.#forgotten < this.#reassembly.forgotten; this.#forgotten++) this.#drop('fragment')
+    for (; this.#reportedDiscards < this.#reassembly.discarded; this.#reportedDiscards++) this.#drop('fragment')
   }
 
-  #push(waiting: Waiting): void {
-    if (this.#waiting.length >= MAX_WAITING || this.#bytes + waiting.size > MAX_WAITING_BYTES) {
+  #push(item: InboxItem): void {
+    if (this.#waiting.length >= MAX_WAITING || this.#bytes + item.size > MAX_WAITING_BYTES) {
       this.#drop('inbox-full')
       return
     }
-    this.#waiting.push(waiting)
-    this.#bytes += waiting.size
+    this.#waiting.push(item)
+    this.#bytes += item.size
   }
 }
 
-function unpack(bytes: Uint8Array, start = 0, end = bytes.length): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
+function tryDecode(
+  bytes: Uint8Array,
+  start = 0,
+  end = bytes.length,
+): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
   if (endOfValue(bytes, start) !== end) return { ok: false }
   try {
-    return { ok: true, value: decodeBriefly(bytes, start, end) }
+    return { ok: true, value: decodeZeroCopy(bytes, start, end) }
   } catch {
     return { ok: false }
   }

@@ -1,27 +1,27 @@
 /**
- * A stream is append-only batches, one a sync. Little-endian:
+ * The on-disk format of the write-ahead log. A stream is a sequence of batches, one per fsync. Little-endian:
  *
  *   0 magic u32 · 4 crc u32 · 8 end of the previous batch u64 · 16 CRC of the previous batch u32 · 20 payload bytes u32
  *   24 records u32 · 28 payload: per record a u32 length and its bytes
  *
- * A batch without records is a drop notice: its payload is an offset u64, and what is before that offset may be gone from now on.
+ * A batch without records is a drop notice: its payload is a u64 offset before which segments may be deleted.
  *
- * The CRC32 covers everything after itself. The previous end is the batch's own offset, so a batch can be told from its
- * look-alike inside a record when a reader has lost its way, and the previous CRC chains them.
+ * The CRC32 covers everything after itself, and the previous CRC chains the batches. The previous end equals the batch's own offset, so a
+ * scan can tell a real batch from a look-alike inside a record.
  */
 import type { Crc32 } from './envelope.ts'
-import { Slab } from './slab.ts'
-import type { Segment } from './types.ts'
+import { SlabAllocator } from './slab.ts'
+import type { WalSegment } from './types.ts'
 
 export const BATCH_HEADER = 28
-export const MARK_BYTES = 24
+export const SYNC_MARK_BYTES = 24
 
 const MAGIC = 0x31_4c_42_53
 const MAGIC_FIRST_BYTE = MAGIC & 0xff
 const LENGTH_BYTES = 4
 const NOTICE_BYTES = 8
 
-export interface Batch {
+export interface WalBatch {
   readonly bytes: Uint8Array
   readonly crc: number
 }
@@ -33,15 +33,21 @@ export type BatchRead =
       readonly crc: number
       readonly previousCrc: number
       readonly records: readonly Uint8Array[]
-      /** What is before this offset may be gone; 0 where the batch says nothing of it. */
+      /** The offset in a drop notice; 0 for a normal batch. */
       readonly dropped: number
     }
   | { readonly ok: false; readonly reason: string }
 
-/** One batch that begins at `offset`, after a batch with `previousCrc` (0 for the first). */
-export function encodeBatch(records: readonly Uint8Array[], offset: number, previousCrc: number, crc32: Crc32, slab = new Slab()): Batch {
+/** Encodes a batch that starts at `offset`. `previousCrc` is 0 for the first batch. */
+export function encodeBatch(
+  records: readonly Uint8Array[],
+  offset: number,
+  previousCrc: number,
+  crc32: Crc32,
+  slab = new SlabAllocator(),
+): WalBatch {
   const payload = records.reduce((sum, record) => sum + LENGTH_BYTES + record.length, 0)
-  const bytes = slab.take(BATCH_HEADER + payload)
+  const bytes = slab.allocate(BATCH_HEADER + payload)
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   let at = BATCH_HEADER
   for (const record of records) {
@@ -49,21 +55,21 @@ export function encodeBatch(records: readonly Uint8Array[], offset: number, prev
     bytes.set(record, at + LENGTH_BYTES)
     at += LENGTH_BYTES + record.length
   }
-  return sealed(bytes, view, records.length, offset, previousCrc, crc32)
+  return sealBatch(bytes, view, records.length, offset, previousCrc, crc32)
 }
 
-/** The batch that lets the host delete what is before `dropped`. */
-export function encodeDropNotice(dropped: number, offset: number, previousCrc: number, crc32: Crc32, slab = new Slab()): Batch {
-  const bytes = slab.take(BATCH_HEADER + NOTICE_BYTES)
+/** Encodes the batch that allows the host to delete segments before `dropped`. */
+export function encodeDropNotice(dropped: number, offset: number, previousCrc: number, crc32: Crc32, slab = new SlabAllocator()): WalBatch {
+  const bytes = slab.allocate(BATCH_HEADER + NOTICE_BYTES)
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  setLength(view, BATCH_HEADER, dropped)
-  return sealed(bytes, view, 0, offset, previousCrc, crc32)
+  setUint64(view, BATCH_HEADER, dropped)
+  return sealBatch(bytes, view, 0, offset, previousCrc, crc32)
 }
 
-/** Fills in the header of a batch whose payload is there. */
-function sealed(bytes: Uint8Array, view: DataView, records: number, offset: number, previousCrc: number, crc32: Crc32): Batch {
+/** Writes the header of a batch whose payload is already in place. */
+function sealBatch(bytes: Uint8Array, view: DataView, records: number, offset: number, previousCrc: number, crc32: Crc32): WalBatch {
   view.setUint32(0, MAGIC, true)
-  setLength(view, 8, offset)
+  setUint64(view, 8, offset)
   view.setUint32(16, previousCrc, true)
   view.setUint32(20, bytes.length - BATCH_HEADER, true)
   view.setUint32(24, records, true)
@@ -72,8 +78,8 @@ function sealed(bytes: Uint8Array, view: DataView, records: number, offset: numb
   return { bytes, crc }
 }
 
-/** The batch at this offset of the stream, which is in this segment. Records are views into its bytes. */
-export function readBatch(segment: Segment, offset: number, crc32: Crc32): BatchRead {
+/** Reads the batch at this stream offset. The returned records are views into the segment's bytes. */
+export function readBatch(segment: WalSegment, offset: number, crc32: Crc32): BatchRead {
   const bytes = segment.bytes.subarray(offset - segment.offset)
   if (bytes.length < BATCH_HEADER) return { ok: false, reason: 'the header is cut short' }
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -91,8 +97,8 @@ export function readBatch(segment: Segment, offset: number, crc32: Crc32): Batch
   return { ok: true, end: offset + length, crc, previousCrc: view.getUint32(16, true), records, dropped }
 }
 
-/** Whether an intact batch begins anywhere in this segment from `from` on. */
-export function findBatch(segment: Segment, from: number, crc32: Crc32): number | null {
+/** Returns the offset of the first intact batch in this segment at or after `from`, or null. */
+export function findBatch(segment: WalSegment, from: number, crc32: Crc32): number | null {
   const { offset, bytes } = segment
   const first = Math.max(0, from - offset)
   for (let at = bytes.indexOf(MAGIC_FIRST_BYTE, first); at !== -1; at = bytes.indexOf(MAGIC_FIRST_BYTE, at + 1)) {
@@ -101,27 +107,27 @@ export function findBatch(segment: Segment, from: number, crc32: Crc32): number 
   return null
 }
 
-/** The side file: how much of the stream is certainly on disk. Twice and with a CRC, so that half of one is never believed. */
-export function encodeMark(length: number, crc32: Crc32, slab = new Slab()): Uint8Array {
-  const bytes = slab.take(MARK_BYTES)
+/** Encodes the sync mark: the stream length that is certainly on disk. It is stored twice with a CRC, to detect a torn write. */
+export function encodeSyncMark(length: number, crc32: Crc32, slab = new SlabAllocator()): Uint8Array {
+  const bytes = slab.allocate(SYNC_MARK_BYTES)
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  setLength(view, 0, length)
-  setLength(view, 8, length)
+  setUint64(view, 0, length)
+  setUint64(view, 8, length)
   view.setUint32(16, crc32(bytes.subarray(0, 16)), true)
   return bytes
 }
 
-/** The length, or null for bytes that are no mark. Behind it may stand the clock of the node (core.ts). */
-export function decodeMark(bytes: Uint8Array, crc32: Crc32): number | null {
-  if (bytes.length < MARK_BYTES) return null
+/** Returns the synced length, or null for an invalid mark. Ignores trailing bytes, which hold the node's logical clock. */
+export function decodeSyncMark(bytes: Uint8Array, crc32: Crc32): number | null {
+  if (bytes.length < SYNC_MARK_BYTES) return null
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const length = view.getBigUint64(0, true)
   if (length !== view.getBigUint64(8, true) || length > BigInt(Number.MAX_SAFE_INTEGER)) return null
   return view.getUint32(16, true) === crc32(bytes.subarray(0, 16)) ? Number(length) : null
 }
 
-/** 64 bits, without the two numbers of arbitrary size that each would otherwise take. */
-function setLength(view: DataView, at: number, length: number): void {
+/** Writes two 32-bit halves, to avoid allocating BigInts. */
+function setUint64(view: DataView, at: number, length: number): void {
   view.setUint32(at, length % 2 ** 32, true)
   view.setUint32(at + 4, Math.floor(length / 2 ** 32), true)
 }

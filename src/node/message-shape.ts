@@ -1,65 +1,67 @@
 /**
- * Where the MessagePack value ends that begins at `start`, by its lengths alone; null where it is no plain data or goes on behind the
- * last byte. Asked before decoding: a decoder believes an array's claimed length and takes that much memory at once, so a few hostile
- * bytes would cost megabytes.
+ * Returns the end offset of the MessagePack value at `start`, or null if it is truncated or not plain data. Call before decoding: the
+ * decoder allocates an array's claimed length at once, so a few hostile bytes could cost megabytes.
  */
 export function endOfValue(bytes: Uint8Array, start: number): number | null {
   let at = start
-  // Values still to come. Each takes a byte at least, so whoever claims more than is left is lying.
-  let left = 1
-  while (left > 0) {
-    if (left > bytes.length - at) return null
+  // Number of values still to skip. Each takes at least one byte, so a count above the remaining bytes is invalid.
+  let remaining = 1
+  while (remaining > 0) {
+    if (remaining > bytes.length - at) return null
     const head = bytes[at] ?? 0
     at++
-    left--
+    remaining--
     if (head < 0x80 || head >= 0xe0) continue
-    if (head < 0x90) left += 2 * (head & 0x0f)
-    else if (head < 0xa0) left += head & 0x0f
+    if (head < 0x90) remaining += 2 * (head & 0x0f)
+    else if (head < 0xa0) remaining += head & 0x0f
     else if (head < 0xc0) at += head & 0x1f
     else {
-      const { width, unit } = LAYOUT[head - 0xc0] ?? NOTHING
+      const { width, unit } = LAYOUT[head - 0xc0] ?? NO_PAYLOAD
       if (unit === 'never' || at + width > bytes.length) return null
       const length = bigEndian(bytes, at, width)
       if (unit === 'undefined' && bytes[at] !== 0) return null
       at += width
       if (unit === 'bytes') at += length
-      else if (unit === 'values') left += length
-      else if (unit === 'pairs') left += 2 * length
+      else if (unit === 'values') remaining += length
+      else if (unit === 'pairs') remaining += 2 * length
     }
   }
   return at <= bytes.length ? at : null
 }
 
 interface Layout {
-  /** Bytes that follow the head: a number itself, or the length of what comes. */
+  /** Number of bytes after the tag, which hold a number or the length of the content. */
   readonly width: number
   readonly unit: 'number' | 'bytes' | 'values' | 'pairs' | 'undefined' | 'never'
 }
 
-const NOTHING: Layout = { width: 0, unit: 'number' }
-const NEVER: Layout = { width: 0, unit: 'never' }
+const NO_PAYLOAD: Layout = { width: 0, unit: 'number' }
+const FORBIDDEN: Layout = { width: 0, unit: 'never' }
 const number = (width: number): Layout => ({ width, unit: 'number' })
 const lengths = (unit: Layout['unit'], ...widths: number[]): Layout[] => widths.map((width) => ({ width, unit }))
 
-/** Heads 0xc0 to 0xdf (MessagePack specification, "Formats"). Extensions are not plain data, but for fixext1, msgpackr's undefined. */
+/**
+ * Layouts of the tags 0xc0 to 0xdf (MessagePack specification, "Formats"). Extensions are rejected, except fixext1, which msgpackr uses for
+ * undefined.
+ */
 const LAYOUT: readonly Layout[] = [
-  NOTHING,
-  NEVER,
-  NOTHING,
-  NOTHING,
+  NO_PAYLOAD,
+  FORBIDDEN,
+  NO_PAYLOAD,
+  NO_PAYLOAD,
   ...lengths('bytes', 1, 2, 4),
-  NEVER,
-  NEVER,
-  NEVER,
+  FORBIDDEN,
+  FORBIDDEN,
+  FORBIDDEN,
   number(4),
   number(8),
   ...[1, 2, 4, 8].map(number),
   ...[1, 2, 4, 8].map(number),
   { width: 2, unit: 'undefined' },
-  NEVER,
-  NEVER,
-  NEVER,
-  NEVER,
+  FORBIDDEN,
+  FORBIDDEN,
+  FORBIDDEN,
+  FORBIDDEN,
   ...lengths('bytes', 1, 2, 4),
   ...lengths('values', 2, 4),
   ...lengths('pairs', 2, 4),

@@ -1,55 +1,55 @@
 /**
- * How fast datagrams may leave for one receiver. Its kernel keeps what it has not read yet in a socket buffer, drops what does not fit,
- * and tells nobody. Linux grants 425,984 bytes to whoever asks for much (twice `net.core.rmem_max`, 212,992 unless set), and counts what a
- * datagram takes in memory, not what it carries: 50 of 7.8 kB fit, 25 of 8 kB, 512 of a hundred bytes.
+ * A leaky bucket that paces datagrams to one receiver, whose kernel silently drops what overflows the socket buffer. Linux grants at most
+ * 425,984 bytes by default (twice `net.core.rmem_max`) and charges allocated memory, not payload: 50 datagrams of 7.8 kB fit, 25 of 8 kB,
+ * or 512 of 100 bytes.
  */
 
-/** A receiver's share of a buffer that may be filled at once, and what it is trusted to read in a microsecond. */
-export interface PaceLimits {
+/** The share of the receiver's buffer that one burst may fill, and the rate at which the receiver is assumed to read. */
+export interface PacerLimits {
   readonly burstBytes: number
   readonly bytesPerUs: number
 }
 
-/** Four senders at once fill the buffer of the relay's socket for one receiver, which does nothing but read. */
-export const SENDER_PACE: PaceLimits = { burstBytes: 106_496, bytesPerUs: 40 }
-/** The relay alone sends to an endpoint, which may stand still for three milliseconds in the middle of a long row. */
-export const RECEIVER_PACE: PaceLimits = { burstBytes: 212_992, bytesPerUs: 64 }
+/** Four simultaneous bursts fill the relay's socket buffer for one receiver. The relay does little but read, so it drains quickly. */
+export const SENDER_PACE: PacerLimits = { burstBytes: 106_496, bytesPerUs: 40 }
+/** Only the relay sends to an endpoint. These limits let the endpoint stall for three milliseconds in a long burst. */
+export const RECEIVER_PACE: PacerLimits = { burstBytes: 212_992, bytesPerUs: 64 }
 
-/** The smallest piece of memory for a datagram, and what stands beside its bytes: headers, and the kernel's own record of it. */
-const LEAST_BYTES = 576
+/** The kernel's minimum allocation for a datagram, and its overhead for headers and bookkeeping. */
+const MIN_ALLOCATION_BYTES = 576
 const HEADERS_BYTES = 384
 const RECORD_BYTES = 256
 
-/** What a datagram takes of a Linux socket buffer: memory comes in powers of two. */
-export function bufferBytes(length: number): number {
+/** Returns the bytes that a datagram takes in a Linux socket buffer, which allocates in powers of two. */
+export function socketBufferCost(length: number): number {
   const memory = length + HEADERS_BYTES
-  return (memory <= LEAST_BYTES ? LEAST_BYTES : 1 << (32 - Math.clz32(memory - 1))) + RECORD_BYTES
+  return (memory <= MIN_ALLOCATION_BYTES ? MIN_ALLOCATION_BYTES : 1 << (32 - Math.clz32(memory - 1))) + RECORD_BYTES
 }
 
-export class Pace {
-  readonly #limits: PaceLimits
-  /** When the receiver has presumably read all that left so far. */
-  #readUs = Number.NEGATIVE_INFINITY
+export class Pacer {
+  readonly #limits: PacerLimits
+  /** The estimated time at which the receiver has read everything sent so far. */
+  #drainedAtUs = Number.NEGATIVE_INFINITY
 
-  constructor(limits: PaceLimits) {
+  constructor(limits: PacerLimits) {
     this.#limits = limits
   }
 
-  /** True if a datagram of this length may leave now; then it counts as sent. */
-  take(length: number, nowUs: number): boolean {
-    const bytes = bufferBytes(length)
-    if (nowUs < this.#freeUs(bytes)) return false
-    this.#readUs = Math.max(this.#readUs, nowUs) + bytes / this.#limits.bytesPerUs
+  /** Returns true, and counts the datagram as sent, if it may be sent now. */
+  trySend(length: number, nowUs: number): boolean {
+    const bytes = socketBufferCost(length)
+    if (nowUs < this.#earliestSendUs(bytes)) return false
+    this.#drainedAtUs = Math.max(this.#drainedAtUs, nowUs) + bytes / this.#limits.bytesPerUs
     return true
   }
 
-  /** From when on a datagram of this length may leave. */
+  /** Returns the earliest time at which a datagram of this length may be sent. */
   nextUs(length: number): number {
-    return Math.ceil(this.#freeUs(bufferBytes(length)))
+    return Math.ceil(this.#earliestSendUs(socketBufferCost(length)))
   }
 
-  #freeUs(bytes: number): number {
+  #earliestSendUs(bytes: number): number {
     const { burstBytes, bytesPerUs } = this.#limits
-    return this.#readUs - Math.max(0, burstBytes - bytes) / bytesPerUs
+    return this.#drainedAtUs - Math.max(0, burstBytes - bytes) / bytesPerUs
   }
 }

@@ -1,20 +1,20 @@
 /**
- * What a stream's bytes are worth after a crash. Only one batch is ever on its way to the disk, so only the last can be
- * torn, and only above the mark: the synced length, which the host writes before anything that depends on it leaves.
- * Anything else that does not read is damage, and a node that cut its log there could lose what it promised (Alagappan et
- * al., "Protocol-Aware Recovery", FAST '18). So is a segment that is missing, unless the stream itself says that it may be gone.
+ * Recovers a write-ahead log stream after a crash. Only one batch is ever in flight, so only the last can be torn, and only above the sync
+ * mark, which the host writes before any dependent message is sent. Any other unreadable data is corruption, and truncating there could
+ * lose acknowledged records (Alagappan et al., "Protocol-Aware Recovery", FAST '18). A missing segment is corruption too, unless a drop
+ * notice covers it.
  */
 import type { Stream } from '../machine/contract.ts'
 import type { Crc32 } from './envelope.ts'
-import { decodeMark, findBatch, readBatch } from './log-format.ts'
-import type { RecoveredStream, Segment, SegmentStart, StoredStream } from './types.ts'
+import { decodeSyncMark, findBatch, readBatch } from './log-format.ts'
+import type { RecoveredStream, SegmentStart, StoredStream, WalSegment } from './types.ts'
 
-/** The node must not serve: a record it may have promised is unreadable. */
+/** The log is corrupt. The node must not serve, since an acknowledged record may be unreadable. */
 export class DamagedStream extends Error {
   static override readonly name = 'DamagedStream'
   readonly code = 'damaged'
   readonly stream: Stream
-  /** Where the unreadable batch begins, bytes from the start of the stream. */
+  /** The stream offset of the unreadable batch. */
   readonly offset: number
   readonly reason: string
 
@@ -26,15 +26,15 @@ export class DamagedStream extends Error {
   }
 }
 
-/** Whether these last words of a process are those of a DamagedStream. */
-export function isDamage(lastWords: string): boolean {
-  return /^\w+ is damaged at byte /.test(lastWords)
+/** Whether a process's halt reason is the message of a DamagedStream. */
+export function isDamagedStreamMessage(haltReason: string): boolean {
+  return /^\w+ is damaged at byte /.test(haltReason)
 }
 
-/** Throws DamagedStream. An unreadable mark counts as none: then the last batch is ambiguous, and is taken for torn. */
+/** Throws DamagedStream. An unreadable sync mark counts as absent; a bad last batch is then taken for a torn write. */
 export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32): RecoveredStream {
   const { segments } = stored
-  const mark = stored.mark === null ? null : decodeMark(stored.mark, crc32)
+  const mark = stored.mark === null ? null : decodeSyncMark(stored.mark, crc32)
   const { length, unreadable, begin, dropped, ...read } = readSegments(stream, segments, crc32)
   if (mark !== null && length < mark) {
     throw new DamagedStream(
@@ -43,27 +43,27 @@ export function recoverStream(stream: Stream, stored: StoredStream, crc32: Crc32
       `${unreadable ?? 'the stream ends'}${unreadable === null ? '' : ','} below the synced length ${mark}`,
     )
   }
-  const next = unreadable === null ? null : nextBatch(segments, length, crc32)
+  const next = unreadable === null ? null : findLaterBatch(segments, length, crc32)
   if (next !== null) throw new DamagedStream(stream, length, `${unreadable}, but an intact batch follows at byte ${next}`)
   if (dropped < begin) throw new DamagedStream(stream, 0, `it begins at byte ${begin}, and nothing before was ever dropped`)
   const found = segments.reduce((sum, { bytes }) => sum + bytes.length, 0)
   return { ...read, dropped, length, tornBytes: found - (length - begin) }
 }
 
-interface Read extends Omit<RecoveredStream, 'tornBytes'> {
-  /** Where the oldest segment begins. */
+interface ScanResult extends Omit<RecoveredStream, 'tornBytes'> {
+  /** The offset of the oldest segment. */
   readonly begin: number
-  /** Why it reads no further than `length`; null at the end. */
+  /** The reason why reading stopped at `length`; null if it reached the end. */
   readonly unreadable: string | null
 }
 
-/** One batch after another, over all segments, as far as they read. */
-function readSegments(stream: Stream, segments: readonly Segment[], crc32: Crc32): Read {
+/** Reads batches across all segments, up to the first unreadable one. */
+function readSegments(stream: Stream, segments: readonly WalSegment[], crc32: Crc32): ScanResult {
   const begin = segments[0]?.offset ?? 0
   const records: Uint8Array[] = []
   const starts: SegmentStart[] = [{ offset: begin, records: 0 }]
   let [length, lastCrc, dropped] = [begin, 0, 0]
-  const read = (unreadable: string | null): Read => ({ begin, records, segments: starts, length, lastCrc, dropped, unreadable })
+  const read = (unreadable: string | null): ScanResult => ({ begin, records, segments: starts, length, lastCrc, dropped, unreadable })
   for (const segment of segments) {
     if (segment.offset < length) throw new DamagedStream(stream, segment.offset, 'two segments have this place')
     if (segment.offset > length) return read('the segment that begins here is missing')
@@ -72,7 +72,8 @@ function readSegments(stream: Stream, segments: readonly Segment[], crc32: Crc32
     while (length < end) {
       const batch = readBatch(segment, length, crc32)
       if (!batch.ok) return read(batch.reason)
-      // Both batches are whole, so no torn write explains a broken chain. What the oldest one follows may have been dropped.
+      // Both batches are intact, so a torn write cannot explain a broken CRC chain. The oldest batch is exempt if its predecessor was
+      // deleted.
       if (batch.previousCrc !== lastCrc && (length > begin || begin === 0)) {
         throw new DamagedStream(stream, length, 'the batch does not follow the one before it')
       }
@@ -85,8 +86,8 @@ function readSegments(stream: Stream, segments: readonly Segment[], crc32: Crc32
   return read(null)
 }
 
-/** Whether an intact batch begins anywhere behind this offset. */
-function nextBatch(segments: readonly Segment[], offset: number, crc32: Crc32): number | null {
+/** Returns the offset of the first intact batch after this offset, or null. */
+function findLaterBatch(segments: readonly WalSegment[], offset: number, crc32: Crc32): number | null {
   for (const segment of segments) {
     const next = findBatch(segment, offset + 1, crc32)
     if (next !== null) return next

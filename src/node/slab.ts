@@ -1,18 +1,18 @@
 /**
- * Memory for what is written once and soon gone, a datagram or a batch: many share one piece, for a piece of its own for each would cost
- * more than filling it. No byte is handed out twice; a piece goes when the last of its views does.
+ * A bump allocator for short-lived buffers such as datagrams and batches, where a separate allocation would cost more than filling it. No
+ * byte is handed out twice; a slab is collected with its last view.
  */
 const SLAB_BYTES = 16 * 1024
-/** Larger ones get memory of their own, so that little of a piece is wasted at its end. */
-const MOST_SHARED = SLAB_BYTES / 4
+/** Larger buffers are allocated separately, so that little is wasted at the end of a slab. */
+const MAX_SHARED_BYTES = SLAB_BYTES / 4
 
-export class Slab {
+export class SlabAllocator {
   #bytes = new Uint8Array(0)
   #used = 0
 
-  /** Zeroed. */
-  take(length: number): Uint8Array {
-    if (length > MOST_SHARED) return new Uint8Array(length)
+  /** Returns a zero-filled buffer. */
+  allocate(length: number): Uint8Array {
+    if (length > MAX_SHARED_BYTES) return new Uint8Array(length)
     if (this.#used + length > this.#bytes.length) {
       this.#bytes = new Uint8Array(SLAB_BYTES)
       this.#used = 0

@@ -1,80 +1,80 @@
-/** What the pure half of a node asks of its host, whether a real process or the simulator. */
-import type { Chore, EndpointId, MachineEvent, OperationResult, Stream } from '../machine/contract.ts'
+/** The data that the node core exchanges with its host, which is a real process or the simulator. */
+import type { EndpointId, HostTask, MachineEvent, OperationResult, Stream } from '../machine/contract.ts'
 
 export interface Datagram {
   readonly to: EndpointId
-  /** At most `MAX_DATAGRAM`: an envelope that holds several messages, or one fragment of a large one. */
+  /** An envelope of at most `MAX_DATAGRAM_BYTES`, with several messages or one fragment. */
   readonly bytes: Uint8Array
 }
 
 /**
- * One batch to append and sync. The host writes `bytes` at `offset`, syncs (as the sync mode says), writes `mark` over the
- * stream's side file, and only then tells the core `stored`. The core never has two of one stream in flight.
+ * One batch to append. The host writes `bytes` at `offset`, fsyncs according to the sync mode, overwrites the sync mark file with `mark`,
+ * and only then calls `stored`. Each stream has at most one write in flight.
  */
 export interface DiskWrite {
   readonly stream: Stream
-  /** Where the segment begins that it belongs to: a new one if that is `offset`. */
+  /** The start offset of the batch's segment. If it equals `offset`, the batch starts a new segment. */
   readonly segment: number
-  /** In the stream, not in the segment. */
+  /** The offset in the stream, not in the segment. */
   readonly offset: number
   readonly bytes: Uint8Array
   /** The position of the last record in the batch. */
   readonly upTo: number
-  /** 24 bytes for the side file: the synced length twice and a CRC. */
+  /** The content of the sync mark file: the synced length twice and a CRC, followed by the logical clock. */
   readonly mark: Uint8Array
 }
 
-/** The segments that begin before this offset are needed no more. The host deletes them in its own time: the oldest first, and each for good before the next. */
+/** Allows the host to delete the segments that start before this offset. It deletes them oldest first, each durably before the next. */
 export interface SegmentDrop {
   readonly stream: Stream
   readonly before: number
 }
 
-/** What one turn wants done. The host sends and starts the writes in any order: gated messages are held back by the core. */
+/** The output of one turn. The host may send and write in any order, since the core holds back messages that need an fsync. */
 export interface Turn {
   readonly datagrams: readonly Datagram[]
   readonly writes: readonly DiskWrite[]
   readonly drops: readonly SegmentDrop[]
   readonly events: readonly MachineEvent[]
   readonly results: readonly OperationResult[]
-  readonly chores: readonly Chore[]
-  /** Absolute, in `nowUs` time; Infinity for never. */
+  readonly hostTasks: readonly HostTask[]
+  /** The absolute time of the next turn, on the `nowUs` clock; Infinity for none. */
   readonly deadlineUs: number
 }
 
-/** A piece of a stream, in a file of its own: a stream loses its oldest part by whole files. */
-export interface Segment {
-  /** Where it begins in the stream. */
+/** One file of a write-ahead log stream. Compaction deletes whole segments. */
+export interface WalSegment {
+  /** The segment's byte offset in the stream. */
   readonly offset: number
   readonly bytes: Uint8Array
 }
 
-/** A stream as a host finds it at start, the oldest segment first. `mark` is null when there is no side file. */
+/** A stream as read from disk at start, oldest segment first. `mark` is null if there is no sync mark file. */
 export interface StoredStream {
-  readonly segments: readonly Segment[]
+  readonly segments: readonly WalSegment[]
   readonly mark: Uint8Array | null
 }
 
-/** What an endpoint without a disk recovers. */
-export const NOTHING_STORED: StoredStream = { segments: [], mark: null }
+/** The stream that an endpoint without a disk recovers from. */
+export const EMPTY_STREAM: StoredStream = { segments: [], mark: null }
 
-/** Where a segment begins: in the stream, and how many records of this life come before it. */
+/** A segment's byte offset, and the number of records before it, counted as this incarnation's positions. */
 export interface SegmentStart {
   readonly offset: number
   readonly records: number
 }
 
-/** What recovery makes of a stream. */
+/** The result of recovering a stream. */
 export interface RecoveredStream {
   readonly records: readonly Uint8Array[]
-  /** The oldest first. */
+  /** The segment starts, oldest first. */
   readonly segments: readonly SegmentStart[]
-  /** What is before this offset may be gone. Some of it may be there: a crash can end a drop half way. */
+  /** Data before this offset may have been deleted. Some can remain, if a crash interrupted the deletion. */
   readonly dropped: number
-  /** The offset up to which to keep it; a torn tail beyond is cut by the host. */
+  /** The length of the valid data. The host truncates any torn tail beyond it. */
   readonly length: number
   /** CRC of the last good batch, which the next batch repeats. */
   readonly lastCrc: number
-  /** Bytes of torn tail dropped, for an event. */
+  /** Size of the torn tail, for the `torn-tail` event. */
   readonly tornBytes: number
 }

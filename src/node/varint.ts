@@ -1,6 +1,6 @@
-/** Whole numbers from 0 in as few bytes as hold them, seven bits each, the lowest first; the highest bit says that more follow. */
+/** Unsigned variable-length integers (LEB128): seven bits per byte, lowest first, with the high bit set if more follow. */
 
-/** Answers where the next one begins. */
+/** Returns the offset after the written value. */
 export function writeVarint(bytes: Uint8Array, at: number, value: number): number {
   let end = at
   let rest = value
@@ -12,10 +12,12 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
   return end
 }
 
-/** The place of the seventh byte. No number of ours needs more than five bytes, and a stranger's must have an end: `writeVarint` never comes to the end of `Infinity`. */
-const LAST_SCALE = 2 ** 42
+/**
+ * Stops reading after the seventh continuation byte. Valid values need at most five bytes, and hostile input must not yield `Infinity`, on
+ * which `writeVarint` would loop forever.
+ */
+const MAX_SCALE = 2 ** 42
 
-/** Reads one after the other. */
 export class VarintReader {
   readonly #bytes: Uint8Array
   at: number
@@ -25,12 +27,12 @@ export class VarintReader {
     this.at = at
   }
 
-  /** Bytes that are not there count as nothing. */
+  /** Reads the next value. Bytes past the end count as zero. */
   next(): number {
     let value = this.#bytes[this.at++] ?? 0
     if (value < 0x80) return value
     value -= 0x80
-    for (let scale = 0x80; scale <= LAST_SCALE; scale *= 0x80) {
+    for (let scale = 0x80; scale <= MAX_SCALE; scale *= 0x80) {
       const byte = this.#bytes[this.at++] ?? 0
       value += (byte & 0x7f) * scale
       if (byte < 0x80) break

@@ -1,35 +1,34 @@
-/** Which run a person means: a folder, its name, how its name begins, or the latest. */
+/** Resolves a run argument: a folder, a run name, a unique prefix of one, or `latest`. */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Names shown where several would fit. */
-const SHOWN = 5
+const MAX_LISTED_RUNS = 5
 
 export class RunNotFound extends Error {
   static override readonly name = 'RunNotFound'
-  /** What a person can mend by typing something else. */
+  /** Makes the CLI exit with the code for a usage error. */
   readonly code = 'usage'
 }
 
-/** The run folder. `base` is where `.splitbrain` stands. Throws RunNotFound, saying what there is. */
+/** Returns the run folder. `base` is the parent of `.splitbrain`. Throws RunNotFound, listing the available runs. */
 export function findRun(base: string, run: string): string {
   const runs = join(base, '.splitbrain', 'runs')
   if (run === 'latest') {
     const latest = latestRun(base)
     if (latest === null) throw new RunNotFound(`no run here yet: ${join(base, '.splitbrain', 'latest')} is not there`)
-    return recorded(latest)
+    return requireRunFolder(latest)
   }
-  if (isFolder(run)) return recorded(run)
+  if (isFolder(run)) return requireRunFolder(run)
   const names = isFolder(runs) ? readdirSync(runs).sort() : []
-  const fitting = names.filter((name) => name.startsWith(run))
-  const exact = names.find((name) => name === run) ?? (fitting.length === 1 ? fitting[0] : undefined)
-  if (exact !== undefined) return recorded(join(runs, exact))
-  if (fitting.length > 1) throw new RunNotFound(`${fitting.length} runs begin with ${run}: ${some(fitting)}`)
+  const matches = names.filter((name) => name.startsWith(run))
+  const exact = names.find((name) => name === run) ?? (matches.length === 1 ? matches[0] : undefined)
+  if (exact !== undefined) return requireRunFolder(join(runs, exact))
+  if (matches.length > 1) throw new RunNotFound(`${matches.length} runs begin with ${run}: ${formatRunNames(matches)}`)
   if (names.length === 0) throw new RunNotFound(`there is no run ${run}: ${runs} holds none`)
-  throw new RunNotFound(`there is no run ${run}; there ${names.length === 1 ? 'is' : 'are'} ${some(names)}`)
+  throw new RunNotFound(`there is no run ${run}; there ${names.length === 1 ? 'is' : 'are'} ${formatRunNames(names)}`)
 }
 
-/** Where the link `latest` leads; without one, as on a disk that has no links, the newest by its name, which begins with the time. */
+/** Follows the `latest` symlink. Without one, picks the newest run by name, since names begin with a timestamp. */
 export function latestRun(base: string): string | null {
   const latest = join(base, '.splitbrain', 'latest')
   if (existsSync(latest)) return realpathSync(latest)
@@ -39,14 +38,13 @@ export function latestRun(base: string): string | null {
   return newest === undefined ? null : join(runs, newest)
 }
 
-/** The newest first. */
-function some(names: readonly string[]): string {
-  const shown = names.slice(-SHOWN).reverse().join(' ')
-  return names.length > SHOWN ? `${shown} and ${names.length - SHOWN} more` : shown
+function formatRunNames(names: readonly string[]): string {
+  const shown = names.slice(-MAX_LISTED_RUNS).reverse().join(' ')
+  return names.length > MAX_LISTED_RUNS ? `${shown} and ${names.length - MAX_LISTED_RUNS} more` : shown
 }
 
-/** The folder itself. Throws RunNotFound where no run has left anything. */
-export function recorded(folder: string): string {
+/** Returns `folder`. Throws RunNotFound if it has no `events.jsonl`. */
+export function requireRunFolder(folder: string): string {
   if (!existsSync(join(folder, 'events.jsonl'))) throw new RunNotFound(`${folder} is no run folder: it has no events.jsonl`)
   return folder
 }

@@ -1,19 +1,27 @@
-/** Marks on the lines of a pull request, and the table of the run, where GitHub runs the labs. */
+/** GitHub Actions output: error annotations on lab lines, and the Markdown step summary. */
 
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../machine/control-characters.ts'
-import { blame, cutWords, duration, incidentLine, incidentTitle, place, ribbonLine } from './format.ts'
-import { exitOfSuite, statusOfCheck, unexplained, wordOfExit } from './outcome.ts'
+import {
+  describeEarlyEnd,
+  failureLocation,
+  failureSummary,
+  formatHealthTimeline,
+  formatReportDuration,
+  incidentLine,
+  incidentTitle,
+} from './format.ts'
+import { exitCodeLabel, exitOfSuite, statusOfCheck, unexplainedIncidents } from './outcome.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { verdictTableOf } from './verdict-table.ts'
 import { withoutWorkflowCommands } from './workflow-commands.ts'
 
-/** GitHub shows ten of a step and drops the rest. */
+/** GitHub shows ten error annotations per step and drops the rest. */
 const MAX_ANNOTATIONS = 10
-/** A summary over 1024 KB is dropped whole, so we stop well before. Characters of at most 4 bytes. */
-const MAX_SUMMARY = 200_000
+/** GitHub discards a summary over 1024 KB. A character takes at most 4 bytes, so this is safely below that. */
+const MAX_SUMMARY_CHARS = 200_000
 
-interface Finding {
+interface Annotation {
   readonly file: string
   readonly line: number
   readonly title: string
@@ -21,22 +29,28 @@ interface Finding {
 }
 
 /** Workflow commands for the first ten failures, a line each. */
-export function annotations(run: RunResult): readonly string[] {
+export function githubAnnotations(run: RunResult): readonly string[] {
   return run.suites
-    .flatMap(findings)
+    .flatMap(annotationsOfSuite)
     .slice(0, MAX_ANNOTATIONS)
-    .map(({ file, line, title, message }) => `::error ${lineOf(file, line)}title=${property(title)}::${escapeData(message)}`)
+    .map(
+      ({ file, line, title, message }) => `::error ${locationProperties(file, line)}title=${escapeProperty(title)}::${escapeData(message)}`,
+    )
 }
 
-/** GitHub knows files by their path in the repository; of others, such as standard input, there is no line to mark. */
-function lineOf(file: string, line: number): string {
-  return file === '-' || isAbsolute(file) ? '' : `file=${property(file)},line=${line},`
+/** GitHub needs a repository-relative path, so standard input and files outside the repository get no location. */
+function locationProperties(file: string, line: number): string {
+  return file === '-' || isAbsolute(file) ? '' : `file=${escapeProperty(file)},line=${line},`
 }
 
-function findings(suite: SuiteResult): readonly Finding[] {
+function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
   const blocks = suite.cases
     .filter((one) => one.status !== 'passed' && one.status !== 'skipped')
-    .map((one) => ({ ...place(one), title: `${one.heading} [${suite.mode}]`, message: `${blame(one)}\n${suite.reproduce}` }))
+    .map((one) => ({
+      ...failureLocation(one),
+      title: `${one.heading} [${suite.mode}]`,
+      message: `${failureSummary(one)}\n${suite.reproduce}`,
+    }))
   const checks = suite.checks
     .filter((check) => statusOfCheck(check) !== 'passed')
     .map((check) => ({
@@ -45,13 +59,13 @@ function findings(suite: SuiteResult): readonly Finding[] {
       title: `${check.name} is ${check.verdict} [${suite.mode}]`,
       message: `${check.why}\n${suite.reproduce}`,
     }))
-  const incidents = unexplained(suite).map((one) => ({
+  const incidents = unexplainedIncidents(suite).map((one) => ({
     file: suite.file,
     line: 1,
     title: `${incidentTitle(one)} [${suite.mode}]`,
     message: `${incidentLine(one)}\n${suite.reproduce}`,
   }))
-  const cut = cutWords(suite)
+  const cut = describeEarlyEnd(suite)
   const ended =
     cut === null
       ? []
@@ -60,54 +74,63 @@ function findings(suite: SuiteResult): readonly Finding[] {
 }
 
 /** Markdown for the step summary: a row for each suite. */
-export function stepSummary(run: RunResult): string {
+export function githubStepSummary(run: RunResult): string {
   const lines = ['| lab | mode | result | time | observed health |', '|---|---|---|---|---|']
   let length = 0
   for (const [at, suite] of run.suites.entries()) {
-    const cells = [suite.title, suite.mode, wordOfExit(exitOfSuite(suite)), duration(suite.ms), ribbonLine(suite.ribbon)]
-    const row = `| ${cells.map(cell).join(' | ')} |`
+    const cells = [
+      suite.title,
+      suite.mode,
+      exitCodeLabel(exitOfSuite(suite)),
+      formatReportDuration(suite.ms),
+      formatHealthTimeline(suite.ribbon),
+    ]
+    const row = `| ${cells.map(escapeCell).join(' | ')} |`
     length += row.length
-    if (length > MAX_SUMMARY) {
+    if (length > MAX_SUMMARY_CHARS) {
       lines.push('', `and ${run.suites.length - at} more`)
       break
     }
     lines.push(row)
   }
-  lines.push(...sideBySide(run, MAX_SUMMARY - length))
+  lines.push(...modeComparisonTables(run, MAX_SUMMARY_CHARS - length))
   return `${lines.join('\n')}\n`
 }
 
-/** A table of verdicts for each lab that ran in several modes, while there is room. */
-function sideBySide(run: RunResult, room: number): readonly string[] {
+/** Adds a verdict table for each lab that ran in several modes, until the size limit is reached. */
+function modeComparisonTables(run: RunResult, maxChars: number): readonly string[] {
   const lines: string[] = []
-  let left = room
+  let remaining = maxChars
   for (const { title, result, verdicts } of verdictTableOf(run).labs) {
     if (verdicts.length === 0) continue
     const modes = Object.keys(result)
-    const row = (cells: readonly string[]): string => `| ${cells.map(cell).join(' | ')} |`
+    const row = (cells: readonly string[]): string => `| ${cells.map(escapeCell).join(' | ')} |`
     const body = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) =>
       row([name, ...modes.map((mode) => byMode[mode] ?? '–')]),
     )
     const table = ['', row([title, ...modes]), `|${'---|'.repeat(modes.length + 1)}`, ...body]
-    left -= table.join('\n').length
-    if (left < 0) break
+    remaining -= table.join('\n').length
+    if (remaining < 0) break
     lines.push(...table)
   }
   return lines
 }
 
-/** What GitHub's Markdown reads as markup inside a line: emphasis, code, links, pictures, HTML, entities, tables, math, and bare addresses. */
+/**
+ * Matches everything that GitHub Markdown treats as inline markup: emphasis, code, links, images, HTML, entities, tables, math and
+ * autolinks.
+ */
 const MARKUP = /[\\`*_~[\]()!<>&|#$:@]|(?<=www)\./gi
 
-function cell(text: string): string {
+function escapeCell(text: string): string {
   return escapeControls(text.replace(/[\r\n]+/g, ' ')).replace(MARKUP, (char) => (char === '<' ? '&lt;' : `\\${char}`))
 }
 
-/** The runner unescapes a message and writes it to the log, so it must hold no command either. */
+/** The runner unescapes the message and writes it to the log, so workflow commands in it must be neutralised too. */
 function escapeData(text: string): string {
   return withoutWorkflowCommands(escapeControls(text)).replaceAll('%', '%25').replaceAll('\n', '%0A')
 }
 
-function property(text: string): string {
+function escapeProperty(text: string): string {
   return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C')
 }

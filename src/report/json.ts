@@ -1,14 +1,14 @@
-/** `result.json`: the result model as it is, with the exit code that it means and the verdict table. */
+/** Serialises a run result as `result.json`, adding the exit code and the verdict table. */
 import { escapeJsonControls } from '../machine/control-characters.ts'
-import { exitOfRun, exitOfSuite, wordOfExit } from './outcome.ts'
+import { exitCodeLabel, exitOfRun, exitOfSuite } from './outcome.ts'
 import type { RunResult } from './result.ts'
 import { verdictTableOf } from './verdict-table.ts'
 
-/** Raised when a field changes its meaning, not when one is added. */
+/** Incremented when a field changes its meaning, not when one is added. */
 export const RESULT_FORMAT = 1
 
 export function toJson(run: RunResult): string {
-  const suites = run.suites.map((suite) => ({ ...suite, status: wordOfExit(exitOfSuite(suite)) }))
+  const suites = run.suites.map((suite) => ({ ...suite, status: exitCodeLabel(exitOfSuite(suite)) }))
   const model = { format: RESULT_FORMAT, exitCode: exitOfRun(run), ...run, suites, table: verdictTableOf(run) }
   return `${escapeJsonControls(JSON.stringify(model, null, 2))}\n`
 }

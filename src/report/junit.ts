@@ -1,13 +1,21 @@
 /**
- * JUnit XML, the common subset that CI systems read: a suite for each lab and mode, a case for each block and each check. Failed is `failure`,
- * unknown is a `failure` of type unknown, environment is `error`, not run is `skipped` (LANGUAGE §5).
+ * Writes the subset of JUnit XML that CI systems share: a suite per lab and mode, and a case per block and check. Failed and unknown map to
+ * `failure`, environment to `error`, and not run to `skipped`.
  */
 
-import { alignedLines } from '../machine/aligned.ts'
+import { alignColumns } from '../machine/aligned.ts'
 import { unreachable } from '../machine/assert.ts'
 import { escapeControls } from '../machine/control-characters.ts'
-import { blame, cutWords, failureLines, hostLossLine, incidentLine, incidentTitle, ribbonLine } from './format.ts'
-import { statusOfCheck, unexplained } from './outcome.ts'
+import {
+  describeEarlyEnd,
+  failureLines,
+  failureSummary,
+  formatHealthTimeline,
+  hostLossLine,
+  incidentLine,
+  incidentTitle,
+} from './format.ts'
+import { statusOfCheck, unexplainedIncidents } from './outcome.ts'
 import type { CaseResult, CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from './result.ts'
 import { tableCells, verdictTableOf } from './verdict-table.ts'
 import { withoutWorkflowCommands } from './workflow-commands.ts'
@@ -18,20 +26,20 @@ interface TestCase {
   readonly line: number
   readonly seconds: number
   readonly status: CaseStatus
-  /** For failure and error: `failed unknown environment death finding time-limit interrupted`. */
+  /** The `type` attribute of a failure or error: failed, unknown, environment, death, finding, time-limit or interrupted. */
   readonly type: string
   readonly message: string
-  /** Begins with the reason or holds it: GitLab shows the body alone. */
+  /** Must include the reason, because GitLab shows only the body. */
   readonly body: string
 }
 
 export function toJunit(run: RunResult): string {
-  const suites = run.suites.map((suite) => ({ suite, cases: casesOf(suite) }))
+  const suites = run.suites.map((suite) => ({ suite, cases: uniquelyNamedCases(suite) }))
   const missing = (run.missing ?? []).map(missingCase)
   const all = [...suites.flatMap(({ cases }) => cases), ...missing]
   const xml = [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="splitbrain" ${counts(all)} time="${seconds(run.ms)}">`,
+    `<testsuites name="splitbrain" ${countAttributes(all)} time="${seconds(run.ms)}">`,
     ...suites.flatMap(({ suite, cases }) => suiteLines(run, suite, cases)),
     ...missingSuite(missing),
     ...tableSuite(run),
@@ -42,12 +50,12 @@ export function toJunit(run: RunResult): string {
   return withoutWorkflowCommands(xml, characterReference)
 }
 
-/** A CI system that reads only this file must not show green where a machine was lost. */
+/** Reports missing CI slices as failures, so that a CI system that reads only this file does not show green. */
 function missingSuite(cases: readonly TestCase[]): readonly string[] {
   if (cases.length === 0) return []
   return [
-    `  <testsuite name="missing parts" ${counts(cases)} time="0">`,
-    ...cases.flatMap((one) => caseLines(one, 'join')),
+    `  <testsuite name="missing parts" ${countAttributes(cases)} time="0">`,
+    ...cases.flatMap((item) => caseLines(item, 'join')),
     '  </testsuite>',
   ]
 }
@@ -56,13 +64,13 @@ function missingCase(why: string): TestCase {
   return { name: why, file: 'result.json', line: 1, seconds: 0, status: 'unknown', type: 'unknown', message: why, body: why }
 }
 
-/** Modes side by side, as text, where some lab ran in several: a suite without cases, since each is counted in its own. */
+/** Adds the cross-mode verdict table as the output of an empty suite, if any lab ran in several modes. */
 function tableSuite(run: RunResult): readonly string[] {
   const table = verdictTableOf(run)
   if (table.labs.every(({ verdicts }) => verdicts.length === 0)) return []
   return [
     '  <testsuite name="verdicts, modes side by side" tests="0" failures="0" errors="0" skipped="0" time="0">',
-    `    <system-out>${escapeText(alignedLines(tableCells(table)).join('\n'))}</system-out>`,
+    `    <system-out>${escapeText(alignColumns(tableCells(table)).join('\n'))}</system-out>`,
     '  </testsuite>',
   ]
 }
@@ -81,19 +89,17 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     ...suite.settings,
   }
   return [
-    `  <testsuite name="${escapeXml(name)}" file="${escapeXml(suite.file)}" ${counts(cases)} time="${seconds(suite.ms)}" timestamp="${escapeXml(run.startedAt)}">`,
+    `  <testsuite name="${escapeXml(name)}" file="${escapeXml(suite.file)}" ${countAttributes(cases)} time="${seconds(suite.ms)}" timestamp="${escapeXml(run.startedAt)}">`,
     '    <properties>',
     ...Object.entries(properties).map(([key, value]) => `      <property name="${escapeXml(key)}" value="${escapeXml(value)}"/>`),
     '    </properties>',
-    ...cases.flatMap((one) => caseLines(one, classname)),
+    ...cases.flatMap((item) => caseLines(item, classname)),
     `    <system-out>${escapeText(transcript(suite))}</system-out>`,
     '  </testsuite>',
   ]
 }
 
-/**
- * `labs.dynamo.cap` of `labs/dynamo/cap.md`: Jenkins takes what stands before the last dot for a package, so dots part folders and nothing else.
- */
+/** Maps `labs/dynamo/cap.md` to `labs.dynamo.cap`. Jenkins reads dots as package separators, so dots inside names are replaced. */
 function className(file: string): string {
   const parts = file.replace(/\.md$/, '').split('/')
   return parts
@@ -106,23 +112,23 @@ function modeAndRound({ mode, round }: SuiteResult): string {
   return `[${mode}]${round > 1 ? ` round ${round}` : ''}`
 }
 
-/** CI systems know a case by its class and name, and keep one of those that share both: a later block of a heading has a number. */
-function casesOf(suite: SuiteResult): readonly TestCase[] {
-  const times = new Map<string, number>()
-  return allCases(suite).map((one) => {
-    const time = (times.get(one.name) ?? 0) + 1
-    times.set(one.name, time)
-    return time === 1 ? one : { ...one, name: `${one.name} (${time})` }
+/** Numbers repeated names, because CI systems keep only one case per class and name. */
+function uniquelyNamedCases(suite: SuiteResult): readonly TestCase[] {
+  const occurrences = new Map<string, number>()
+  return allCases(suite).map((item) => {
+    const occurrence = (occurrences.get(item.name) ?? 0) + 1
+    occurrences.set(item.name, occurrence)
+    return occurrence === 1 ? item : { ...item, name: `${item.name} (${occurrence})` }
   })
 }
 
 function allCases(suite: SuiteResult): readonly TestCase[] {
   const cases = [
-    ...suite.cases.map((one) => blockCase(one, suite)),
-    ...suite.checks.map((one) => checkCase(one, suite)),
-    ...unexplained(suite).map((one) => incidentCase(one, suite)),
+    ...suite.cases.map((item) => blockCase(item, suite)),
+    ...suite.checks.map((item) => checkCase(item, suite)),
+    ...unexplainedIncidents(suite).map((item) => incidentCase(item, suite)),
   ]
-  const cut = cutWords(suite)
+  const cut = describeEarlyEnd(suite)
   if (cut === null) return cases
   const ended: TestCase = {
     name: cut.title,
@@ -132,14 +138,14 @@ function allCases(suite: SuiteResult): readonly TestCase[] {
     status: suite.cut === 'interrupted' ? 'environment' : 'failed',
     type: suite.cut,
     message: cut.why,
-    body: `${cut.why}\n${again(suite)}`,
+    body: `${cut.why}\n${reproduceLine(suite)}`,
   }
   return [...cases, ended]
 }
 
 function blockCase(block: CaseResult, suite: SuiteResult): TestCase {
   const { file, line, heading, status } = block
-  const calm = status === 'passed' || status === 'skipped'
+  const isOk = status === 'passed' || status === 'skipped'
   return {
     name: heading,
     file,
@@ -147,8 +153,8 @@ function blockCase(block: CaseResult, suite: SuiteResult): TestCase {
     seconds: block.ms / 1000,
     status,
     type: status,
-    message: calm ? (block.why ?? '') : blame(block),
-    body: calm ? '' : failureLines(block, suite).join('\n'),
+    message: isOk ? (block.why ?? '') : failureSummary(block),
+    body: isOk ? '' : failureLines(block, suite).join('\n'),
   }
 }
 
@@ -163,7 +169,7 @@ function checkCase(check: CheckResult, suite: SuiteResult): TestCase {
     status,
     type: status,
     message: check.why,
-    body: [check.why, ...witness, again(suite)].join('\n'),
+    body: [check.why, ...witness, reproduceLine(suite)].join('\n'),
   }
 }
 
@@ -176,45 +182,45 @@ function incidentCase(incident: Incident, suite: SuiteResult): TestCase {
     status: 'failed',
     type: incident.kind,
     message: incidentLine(incident),
-    body: `${incidentLine(incident)}\n${again(suite)}`,
+    body: `${incidentLine(incident)}\n${reproduceLine(suite)}`,
   }
 }
 
-function again({ reproduce }: SuiteResult): string {
+function reproduceLine({ reproduce }: SuiteResult): string {
   return `again     ${reproduce}`
 }
 
-function caseLines(one: TestCase, classname: string): readonly string[] {
-  const open = `    <testcase name="${escapeXml(one.name)}" classname="${escapeXml(classname)}" file="${escapeXml(one.file)}" line="${one.line}" time="${one.seconds.toFixed(3)}"`
-  const inner = outcomeLine(one)
+function caseLines(item: TestCase, classname: string): readonly string[] {
+  const open = `    <testcase name="${escapeXml(item.name)}" classname="${escapeXml(classname)}" file="${escapeXml(item.file)}" line="${item.line}" time="${item.seconds.toFixed(3)}"`
+  const inner = outcomeLine(item)
   return inner === null ? [`${open}/>`] : [`${open}>`, `      ${inner}`, '    </testcase>']
 }
 
-function outcomeLine(one: TestCase): string | null {
-  switch (one.status) {
+function outcomeLine(item: TestCase): string | null {
+  switch (item.status) {
     case 'passed':
       return null
     case 'skipped':
-      return `<skipped message="${escapeXml(one.message)}"/>`
+      return `<skipped message="${escapeXml(item.message)}"/>`
     case 'failed':
     case 'unknown':
-      return `<failure type="${one.type}" message="${escapeXml(one.message)}">${escapeText(one.body)}</failure>`
+      return `<failure type="${item.type}" message="${escapeXml(item.message)}">${escapeText(item.body)}</failure>`
     case 'environment':
-      return `<error type="${one.type}" message="${escapeXml(one.message)}">${escapeText(one.body)}</error>`
+      return `<error type="${item.type}" message="${escapeXml(item.message)}">${escapeText(item.body)}</error>`
     default:
-      return unreachable(one.status)
+      return unreachable(item.status)
   }
 }
 
-/** What was typed and answered, block by block, and the ribbon. */
+/** Formats each block's commands and answers, followed by the health timeline. */
 function transcript(suite: SuiteResult): string {
-  const blocks = suite.cases.flatMap((one) => [`## ${one.heading}`, ...one.commands.flatMap((c) => [`> ${c.command}`, c.actual])])
-  return [...blocks, ribbonLine(suite.ribbon), hostLossLine(suite.hostLoss) ?? ''].join('\n')
+  const blocks = suite.cases.flatMap((item) => [`## ${item.heading}`, ...item.commands.flatMap((c) => [`> ${c.command}`, c.actual])])
+  return [...blocks, formatHealthTimeline(suite.ribbon), hostLossLine(suite.hostLoss) ?? ''].join('\n')
 }
 
-function counts(cases: readonly TestCase[]): string {
-  const of = (...statuses: readonly CaseStatus[]): number => cases.filter((one) => statuses.includes(one.status)).length
-  return `tests="${cases.length}" failures="${of('failed', 'unknown')}" errors="${of('environment')}" skipped="${of('skipped')}"`
+function countAttributes(cases: readonly TestCase[]): string {
+  const countOf = (...statuses: readonly CaseStatus[]): number => cases.filter((item) => statuses.includes(item.status)).length
+  return `tests="${cases.length}" failures="${countOf('failed', 'unknown')}" errors="${countOf('environment')}" skipped="${countOf('skipped')}"`
 }
 
 function seconds(ms: number): string {
@@ -223,7 +229,7 @@ function seconds(ms: number): string {
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
 
-/** Right in text and in attributes. XML 1.0 has no way to write most control characters, so they are shown as escapes. */
+/** Escapes for both text and attributes. XML 1.0 cannot represent most control characters, so they become visible escape sequences. */
 export function escapeXml(text: string): string {
   return escapeControls(text)
     .replace(/[&<>"]/g, (char) => entities[char] ?? char)
@@ -234,7 +240,7 @@ function characterReference(char: string): string {
   return `&#${char.charCodeAt(0)};`
 }
 
-/** In text a line feed may stand as itself, which keeps the file readable; an attribute would turn it into a blank. */
+/** Keeps line feeds literal for readability. That is safe only in text: in an attribute they would become spaces. */
 function escapeText(text: string): string {
   return escapeXml(text).replaceAll('&#10;', '\n')
 }

@@ -1,6 +1,6 @@
 /**
- * The one result model: the runner fills it, every reporter reads it, and `result.json` is it. A suite is a lab under one mode, a case one
- * block of it. Durations are milliseconds; times inside events are nanoseconds since the run began.
+ * The result model that the runner fills, every reporter reads, and `result.json` stores. A suite is one lab in one mode, and a case is one
+ * block. Durations are milliseconds, and event times are nanoseconds since the start of the run.
  */
 import type { Verdict } from '../check/types.ts'
 import type { LabEvent } from '../history/types.ts'
@@ -13,38 +13,38 @@ export interface CommandResult {
   readonly line: number
   readonly command: string
   readonly passed: boolean
-  /** The answer lines the lab asked for; null when it only asked for `ok`. */
+  /** The expected output, or null if the lab only expects `ok`. */
   readonly expected: string | null
   readonly actual: string
-  /** How long after its `at` time it began; 0 when it had none or was in time. */
+  /** How long after its `at` time the command started. Zero if it was on time or had no `at`. */
   readonly lateMs: number
   readonly ms: number
 }
 
-/** A pause of the machine that the lab did not ask for. */
+/** An unplanned pause of a process, usually caused by host load. */
 export interface Stall {
   /** Nanoseconds since the run began. */
   readonly time: number
   readonly ms: number
-  /** `lab`, `shim` or a node. */
+  /** The stalled process: `lab`, `shim` or a node id. */
   readonly where: string
-  /** Somebody stopped the lab, as ctrl-Z does: the machine had no part in it. */
+  /** Whether the user suspended the lab (ctrl-Z), as opposed to a host stall. */
   readonly stopped?: boolean
 }
 
-/** A node that died by itself, or a cluster that did worse than the faults in force allow (a finding). */
+/** An unplanned node crash (`death`), or health that was worse than the active faults explain (`finding`). */
 export interface Incident {
   /** Nanoseconds since the run began. */
   readonly time: number
   readonly kind: 'death' | 'finding'
   readonly text: string
-  /** What the lab itself did that explains it; null when nothing does: then the suite fails. */
+  /** The lab action that explains the incident. If null, the suite fails. */
   readonly explained: string | null
 }
 
-/** Datagrams that the kernel dropped although no rule of the lab's network asked for it (DESIGN §5). */
+/** Datagrams that the kernel dropped, as opposed to those dropped by the fault plan. */
 export interface HostLoss {
-  /** `shim` or a node. */
+  /** The affected process: `shim` or a node id. */
   readonly where: string
   readonly datagrams: number
 }
@@ -55,10 +55,10 @@ export interface CaseResult {
   /** The nearest heading above the block. */
   readonly heading: string
   readonly status: CaseStatus
-  /** One sentence, null when passed. */
+  /** The failure reason in one sentence, or null if the block passed. */
   readonly why: string | null
   readonly commands: readonly CommandResult[]
-  /** The last ten events before its end that have a line for people, and the last verdict that the block asked for, oldest first. */
+  /** The last ten log events before the block ended, plus the last verdict it requested, oldest first. */
   readonly events: readonly LabEvent[]
   readonly stalls: readonly Stall[]
   readonly ms: number
@@ -66,7 +66,7 @@ export interface CaseResult {
 
 export interface CheckResult extends Verdict {
   readonly name: string
-  /** A lab may ask for the violation (`expect not linearizable`): then `invalid` is what passes. */
+  /** If the lab expects a violation (`expect not linearizable`), an `invalid` verdict passes. */
   readonly passed: boolean
 }
 
@@ -75,13 +75,13 @@ export interface NamedVerdict {
   readonly verdict: Verdict['verdict']
 }
 
-export interface RibbonSpan {
+export interface HealthSpan {
   readonly state: HealthState
   readonly ms: number
 }
 
-/** Why a suite ended before its last block; `none` when it did not. */
-export type Cut = 'none' | 'time-limit' | 'interrupted'
+/** Why a suite ended before its last block, or `none` if it ran to the end. */
+export type EarlyEnd = 'none' | 'time-limit' | 'interrupted'
 
 export interface SuiteResult {
   readonly file: string
@@ -91,29 +91,29 @@ export interface SuiteResult {
   readonly seed: string
   /** Settings that are not the mode's defaults. */
   readonly settings: Readonly<Record<string, string>>
-  /** 1-based, for `--repeat`. */
+  /** The one-based repetition number under `--repeat`. */
   readonly round: number
   readonly cases: readonly CaseResult[]
   readonly checks: readonly CheckResult[]
-  /** What the lab itself asked the checks before its end: the last word of each. */
+  /** The last verdict of each check that the lab requested during the run. */
   readonly verdicts: readonly NamedVerdict[]
-  /** Operations of people and loads since the last `reset`, before the checks read anything. */
+  /** Outcomes of user and load operations since the last `reset`, excluding the checkers' final reads. */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
-  /** Observed health over the run, in order. */
-  readonly ribbon: readonly RibbonSpan[]
+  /** The timeline of observed health. */
+  readonly ribbon: readonly HealthSpan[]
   readonly stalls: readonly Stall[]
-  /** What went wrong by itself, in order. */
+  /** Unplanned failures, in time order. */
   readonly incidents: readonly Incident[]
-  /** What the machine lost by itself; nodes that were put to sleep explain their own losses, so they are left out. */
+  /** Datagrams dropped by the host. Paused nodes are excluded, because their losses are expected. */
   readonly hostLoss: readonly HostLoss[]
-  readonly cut: Cut
+  readonly cut: EarlyEnd
   /** The command line that runs this suite again with the same seed. */
   readonly reproduce: string
-  /** The run folder, null when nothing was kept. */
+  /** The run folder, or null if the run was not saved. */
   readonly folder: string | null
-  /** Run folders of the clusters that a `reset` replaced, in order; left out where there were none. */
+  /** Run folders of the clusters that `reset` replaced, in order. Absent if there were none. */
   readonly earlier?: readonly string[]
-  /** Its page, beside the `result.json` of a report folder; left out elsewhere, and where none could be made. */
+  /** File name of the suite's HTML page. Present only in the `result.json` of a report folder. */
   readonly page?: string
   readonly ms: number
 }
@@ -126,16 +126,16 @@ export interface RunResult {
   readonly startedAt: string
   readonly patience: number
   readonly suites: readonly SuiteResult[]
-  /** What could not be written, a line each; left out where all was. The verdicts stand all the same. */
+  /** One message per file that could not be written, or absent. The verdicts remain valid. */
   readonly unwritten?: readonly string[]
-  /** Which parts of the labs these are, as in `2/5`; left out for all of them. */
+  /** The CI slices that this result covers, such as `2/5`. Absent for a complete run. */
   readonly shards?: readonly string[]
-  /** Which parts `join` did not get, a line for each split; left out where none is missing. */
+  /** Messages that name the CI slices `join` did not receive. Absent if none is missing. */
   readonly missing?: readonly string[]
   readonly ms: number
 }
 
-/** Progress while the run goes on; the final RunResult holds everything again. */
+/** Progress events emitted during a run. The final `RunResult` repeats their contents. */
 export type RunEvent =
   | {
       readonly type: 'suite-start'
@@ -143,7 +143,7 @@ export type RunEvent =
       readonly title: string
       readonly mode: string
       readonly round: number
-      /** How many suites the run has; null where it goes on until one fails. */
+      /** Total number of suites, or null under `--until-fail`. */
       readonly of: number | null
     }
   | { readonly type: 'case-end'; readonly mode: string; readonly result: CaseResult }

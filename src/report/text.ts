@@ -1,16 +1,26 @@
-/** A run as text: progress while it goes on, each failure where it happens, one verdict table at the end with the modes side by side. */
+/** The terminal reporter: live progress, failure details after each suite, and a final verdict table. */
 import { plural } from '../check/words.ts'
-import { alignedLines } from '../machine/aligned.ts'
+import { alignColumns } from '../machine/aligned.ts'
 import { unreachable } from '../machine/assert.ts'
-import { toType } from '../to-type.ts'
-import { cutAt, duration, failureLines, hostLossLine, incidentLine, place, ribbonLine, stallLine, verdictWords } from './format.ts'
-import { exit, exitOfSuite, statusOfCheck, unexplained } from './outcome.ts'
+import { commandHint } from '../to-type.ts'
+import {
+  commandAtEarlyEnd,
+  failureLines,
+  failureLocation,
+  formatCheckVerdict,
+  formatHealthTimeline,
+  formatReportDuration,
+  hostLossLine,
+  incidentLine,
+  stallLine,
+} from './format.ts'
+import { exit, exitOfSuite, statusOfCheck, unexplainedIncidents } from './outcome.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from './result.ts'
 import { tableCells, verdictTableOf } from './verdict-table.ts'
 
-const signs: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
+const STATUS_GLYPHS: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
 
-/** The lines an event of the run prints. With several jobs suites interleave, so each prints whole, at its end. */
+/** Returns the lines to print for a run event. With several jobs, each suite is printed whole when it ends, to avoid interleaving. */
 export function progressLines(event: RunEvent, jobs: number): readonly string[] {
   switch (event.type) {
     case 'suite-start':
@@ -32,18 +42,18 @@ function suiteTitle({ file, title, mode, round }: Pick<SuiteResult, 'file' | 'ti
 
 function caseLine(result: CaseResult): string {
   const skipped = result.why === null ? 'skipped' : `skipped: ${result.why}`
-  return `  ${signs[result.status]} ${result.heading}  ${result.status === 'skipped' ? skipped : duration(result.ms)}`
+  return `  ${STATUS_GLYPHS[result.status]} ${result.heading}  ${result.status === 'skipped' ? skipped : formatReportDuration(result.ms)}`
 }
 
 function suiteEnd(suite: SuiteResult): readonly string[] {
-  const reproduce = toType(suite.reproduce)
-  const lines = suite.checks.map((check) => `  ${signs[statusOfCheck(check)]} ${checkLine(check)}`)
-  if (suite.ribbon.length > 0) lines.push(`  ${ribbonLine(suite.ribbon)}`)
+  const reproduce = commandHint(suite.reproduce)
+  const lines = suite.checks.map((check) => `  ${STATUS_GLYPHS[statusOfCheck(check)]} ${checkLine(check)}`)
+  if (suite.ribbon.length > 0) lines.push(`  ${formatHealthTimeline(suite.ribbon)}`)
   const lost = hostLossLine(suite.hostLoss)
   if (lost !== null) lines.push(`  ${lost}`)
   for (const result of suite.cases) {
     if (result.status === 'passed' || result.status === 'skipped') continue
-    const { file, line } = place(result)
+    const { file, line } = failureLocation(result)
     lines.push(
       '',
       `  ${file}:${line}  ${result.heading}  ${result.status}`,
@@ -55,13 +65,13 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
     lines.push('', `  ${suite.file}  check ${check.name}: ${check.verdict}`, `    why       ${check.why}`)
     lines.push(...check.witness.map((event) => `    ${JSON.stringify(event)}`), `    again     ${reproduce}`)
   }
-  const incidents = unexplained(suite).map(incidentLine)
-  if (incidents.length > 0) lines.push('', ...incidents.map((line) => `  ${signs.failed} ${line}`), `    again     ${reproduce}`)
+  const incidents = unexplainedIncidents(suite).map(incidentLine)
+  if (incidents.length > 0) lines.push('', ...incidents.map((line) => `  ${STATUS_GLYPHS.failed} ${line}`), `    again     ${reproduce}`)
   if (suite.cut === 'time-limit') {
-    const at = cutAt(suite)
+    const at = commandAtEarlyEnd(suite)
     lines.push(
       '',
-      `  stopped at its time limit after ${duration(suite.ms)}`,
+      `  stopped at its time limit after ${formatReportDuration(suite.ms)}`,
       ...(at === null ? [] : [`    ${at.text}`]),
       `    again     ${reproduce}`,
     )
@@ -72,23 +82,30 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
 }
 
 function checkLine(check: CheckResult): string {
-  const words = `${check.name}: ${verdictWords(check)}`
-  if (check.operations === 0) return words
+  const label = `${check.name}: ${formatCheckVerdict(check)}`
+  if (check.operations === 0) return label
   const open = check.open > 0 ? `, ${check.open} of unknown outcome` : ''
-  return `${words} (${plural(check.operations, 'operation')}${open})`
+  return `${label} (${plural(check.operations, 'operation')}${open})`
 }
 
 function worstStall({ stalls }: SuiteResult): string {
-  const worst = stalls.reduce((most, one) => (one.ms > most.ms ? one : most))
+  const worst = stalls.reduce((longest, one) => (one.ms > longest.ms ? one : longest))
   return `${stallLine(worst)}, the longest of ${stalls.length}`
 }
 
-/** Labs down, modes across; a lab that ran several times shows how many of them passed. */
-export function verdictTable(run: RunResult): readonly string[] {
-  const lines = alignedLines(tableCells(verdictTableOf(run)))
+/** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. */
+export function formatVerdictTable(run: RunResult): readonly string[] {
+  const lines = alignColumns(tableCells(verdictTableOf(run)))
   const passed = run.suites.filter((suite) => exitOfSuite(suite) === exit.passed).length
   const patience = run.patience === 1 ? '' : `, patience ${run.patience}`
-  const unwritten = (run.unwritten ?? []).map((why) => `${signs.environment} ${why}`)
-  const missing = (run.missing ?? []).map((why) => `${signs.unknown} ${why}`)
-  return ['', ...lines, '', ...unwritten, ...missing, `${passed} of ${run.suites.length} passed in ${duration(run.ms)}${patience}`]
+  const unwritten = (run.unwritten ?? []).map((why) => `${STATUS_GLYPHS.environment} ${why}`)
+  const missing = (run.missing ?? []).map((why) => `${STATUS_GLYPHS.unknown} ${why}`)
+  return [
+    '',
+    ...lines,
+    '',
+    ...unwritten,
+    ...missing,
+    `${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}${patience}`,
+  ]
 }

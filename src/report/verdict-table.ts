@@ -1,23 +1,23 @@
-/** One table for the whole run: labs down, modes across, and for a lab that ran in several modes each verdict on a row of its own. */
-import { exit, exitOfSuite, strongestExit, wordOfExit } from './outcome.ts'
+/** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
+import { combineExitCodes, exit, exitCodeLabel, exitOfSuite } from './outcome.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 
 export interface VerdictTable {
   readonly modes: readonly string[]
-  readonly labs: readonly LabRow[]
+  readonly labs: readonly VerdictLabRow[]
 }
 
-export interface LabRow {
+export interface VerdictLabRow {
   readonly file: string
   readonly title: string
-  /** By mode: how its suites ended, `passed (2/2)` when there were several. A mode in which the lab did not run is left out. */
+  /** The result by mode, such as `passed (2/2)` for repeated runs. Modes that did not run are absent. */
   readonly result: Readonly<Record<string, string>>
-  /** Only for a lab of several modes; from the last round of each. */
+  /** Verdicts from each mode's last round. Empty for a single-mode lab. */
   readonly verdicts: readonly VerdictRow[]
 }
 
 export interface VerdictRow {
-  /** A checker, or `operations`: how many were answered, and how. */
+  /** A checker's name, or `operations` for the row of operation counts. */
   readonly name: string
   readonly byMode: Readonly<Record<string, string>>
 }
@@ -27,7 +27,7 @@ export function verdictTableOf({ suites }: Pick<RunResult, 'suites'>): VerdictTa
   return { modes: modesOf(suites), labs: files.map((file) => labRow(suites.filter((suite) => suite.file === file))) }
 }
 
-/** Cells of a text table, headings first; rows of verdicts are set in. Nothing to say is a dash. */
+/** Returns the cells of a text table, header first. Verdict rows are indented, and empty cells show a dash. */
 export function tableCells({ modes, labs }: VerdictTable): readonly (readonly string[])[] {
   const across = (byMode: Readonly<Record<string, string>>): readonly string[] => modes.map((mode) => byMode[mode] ?? '–')
   const rows = labs.flatMap(({ file, result, verdicts }) => [
@@ -41,7 +41,7 @@ function modesOf(suites: readonly SuiteResult[]): readonly string[] {
   return [...new Set(suites.map(({ mode }) => mode))]
 }
 
-function labRow(suites: readonly SuiteResult[]): LabRow {
+function labRow(suites: readonly SuiteResult[]): VerdictLabRow {
   const modes = modesOf(suites)
   const inMode = (mode: string): readonly SuiteResult[] => suites.filter((suite) => suite.mode === mode)
   const [first] = suites
@@ -53,24 +53,24 @@ function labRow(suites: readonly SuiteResult[]): LabRow {
   }
 }
 
-/** One suite a mode. Checks in the order in which they were asked first. */
+/** Takes one suite per mode, and orders the checks by first appearance. */
 function verdictRows(suites: readonly SuiteResult[]): readonly VerdictRow[] {
-  const asked = suites.map((suite) => ({ mode: suite.mode, verdicts: verdictsOf(suite) }))
-  const names = [...new Set(asked.flatMap(({ verdicts }) => [...verdicts.keys()]))]
+  const perMode = suites.map((suite) => ({ mode: suite.mode, verdicts: verdictsOf(suite) }))
+  const names = [...new Set(perMode.flatMap(({ verdicts }) => [...verdicts.keys()]))]
   const row = (name: string): VerdictRow => ({
     name,
-    byMode: Object.fromEntries(asked.flatMap(({ mode, verdicts }) => (verdicts.has(name) ? [[mode, verdicts.get(name) ?? '']] : []))),
+    byMode: Object.fromEntries(perMode.flatMap(({ mode, verdicts }) => (verdicts.has(name) ? [[mode, verdicts.get(name) ?? '']] : []))),
   })
-  const operations = { name: 'operations', byMode: Object.fromEntries(suites.map((suite) => [suite.mode, answered(suite)])) }
+  const operations = { name: 'operations', byMode: Object.fromEntries(suites.map((suite) => [suite.mode, operationCounts(suite)])) }
   return [operations, ...names.map(row)]
 }
 
-/** What the lab itself asked, then what ended it; the last word on a check stands. */
+/** Merges the verdicts from during the run with the final checks. The last verdict of each checker wins. */
 function verdictsOf({ verdicts, checks }: SuiteResult): ReadonlyMap<string, string> {
   return new Map([...verdicts, ...checks].map(({ name, verdict }) => [name, verdict]))
 }
 
-function answered({ operations: { ok, fail, info } }: SuiteResult): string {
+function operationCounts({ operations: { ok, fail, info } }: SuiteResult): string {
   const parts = [`${ok} ok`, ...(fail > 0 ? [`${fail} fail`] : []), ...(info > 0 ? [`${info} unknown`] : [])]
   return parts.join(', ')
 }
@@ -78,8 +78,8 @@ function answered({ operations: { ok, fail, info } }: SuiteResult): string {
 function resultCell(suites: readonly SuiteResult[]): string {
   const first = suites[0]
   if (first === undefined) return '–'
-  if (suites.length === 1) return wordOfExit(exitOfSuite(first))
+  if (suites.length === 1) return exitCodeLabel(exitOfSuite(first))
   const exits = suites.map(exitOfSuite)
   const passed = exits.filter((code) => code === exit.passed).length
-  return `${wordOfExit(strongestExit(exits))} (${passed}/${suites.length})`
+  return `${exitCodeLabel(combineExitCodes(exits))} (${passed}/${suites.length})`
 }

@@ -1,46 +1,49 @@
-/** Does again what a recording holds. Where other things were left out a client may still be busy when its next question comes: it asks as soon as it is free. */
+/**
+ * Replays the faults and requests of a recording. After shrinking, a client may still be busy when its next request is due; the request is
+ * then sent as soon as the client is free.
+ */
 import type { EndpointId } from '../machine/contract.ts'
-import type { Arena } from './arena.ts'
-import { inWords, perform } from './deeds.ts'
-import type { DoneAsk, DoneDeed, Recording } from './recording.ts'
+import type { FaultInjector } from './arena.ts'
+import { applyFaultAction, describeFaultActions } from './deeds.ts'
+import type { RecordedAction, RecordedRequest, SimRecording } from './recording.ts'
 
-/** False: the client is busy. */
-export type TryAsk = (asked: DoneAsk) => boolean
+/** Returns false if the client is busy. */
+export type TrySendRequest = (request: RecordedRequest) => boolean
 
-export class Again {
-  readonly #tryAsk: TryAsk
-  readonly #waiting = new Map<EndpointId, DoneAsk[]>()
+export class Replayer {
+  readonly #trySend: TrySendRequest
+  readonly #waiting = new Map<EndpointId, RecordedRequest[]>()
 
-  constructor(arena: Arena, { deeds, asks }: Recording, tryAsk: TryAsk) {
-    this.#tryAsk = tryAsk
-    for (const together of atOnce(deeds)) {
-      arena.at(together[0]?.atUs ?? 0, () => {
-        for (const words of inWords(together.map(({ deed }) => deed))) arena.say(words)
-        for (const { deed } of together) perform(arena, deed)
+  constructor(injector: FaultInjector, { actions, requests }: SimRecording, trySend: TrySendRequest) {
+    this.#trySend = trySend
+    for (const group of groupByTime(actions)) {
+      injector.at(group[0]?.atUs ?? 0, () => {
+        for (const line of describeFaultActions(group.map(({ action }) => action))) injector.log(line)
+        for (const { action } of group) applyFaultAction(injector, action)
       })
     }
-    for (const asked of asks) {
-      arena.at(asked.atUs, () => {
-        this.#waiting.set(asked.client, [...(this.#waiting.get(asked.client) ?? []), asked])
-        this.next(asked.client)
+    for (const request of requests) {
+      injector.at(request.atUs, () => {
+        this.#waiting.set(request.client, [...(this.#waiting.get(request.client) ?? []), request])
+        this.sendNext(request.client)
       })
     }
   }
 
-  /** This client is free now. */
-  next(client: EndpointId): void {
+  /** Sends the client's next overdue request. Call when the client becomes free. */
+  sendNext(client: EndpointId): void {
     const [first, ...rest] = this.#waiting.get(client) ?? []
-    if (first !== undefined && this.#tryAsk(first)) this.#waiting.set(client, rest)
+    if (first !== undefined && this.#trySend(first)) this.#waiting.set(client, rest)
   }
 }
 
-/** A cut between two sides is many links at one moment, and one row. */
-function atOnce(deeds: readonly DoneDeed[]): readonly (readonly DoneDeed[])[] {
-  const groups: DoneDeed[][] = []
-  for (const done of deeds) {
+/** Groups simultaneous actions, so that a partition of many links is shown as one trace row. */
+function groupByTime(actions: readonly RecordedAction[]): readonly (readonly RecordedAction[])[] {
+  const groups: RecordedAction[][] = []
+  for (const recorded of actions) {
     const last = groups.at(-1)
-    if (last?.[0]?.atUs === done.atUs) last.push(done)
-    else groups.push([done])
+    if (last?.[0]?.atUs === recorded.atUs) last.push(recorded)
+    else groups.push([recorded])
   }
   return groups
 }

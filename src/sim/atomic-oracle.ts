@@ -1,46 +1,45 @@
 /**
- * What clients were told, judged by the one who knows true time. Values are unique, so that every rule here is exact: it never
- * blames an innocent run. The full search for a linearization is the checkers' work, after the run.
+ * Checks client results online against the simulator's global order. Written values are unique, so no rule raises a false alarm; the full
+ * linearizability check runs afterwards.
  *
- * Keys by their first letter: `r` registers (put, cas, del, get), `s` lists of tokens (append, get), `n` counters (add 1, get).
+ * A key's first letter gives its type: `r` register (put, cas, del, get), `s` list of tokens (append, get), `n` counter (add 1, get).
  */
 import type { OperationResult } from '../machine/contract.ts'
 import { Violation } from './monitor.ts'
 
-export interface Asked {
+export interface KvInvocation {
   readonly f: string
   readonly key: string
   readonly value: string | readonly [string | null, string | null] | null
-  /** A number no other invocation has, in order of time. */
+  /** The invocation's unique sequence number, in time order. */
   readonly order: number
 }
 
 interface Write {
   readonly value: string | null
   readonly invoked: number
-  /** Order number of the acknowledgement; Infinity while it may still happen. */
+  /** Sequence number of the acknowledgement; Infinity while the write may still take effect. */
   acked: number
-  refused: boolean
+  failed: boolean
 }
 
-/** What an acknowledged read or update showed of a key, and between which moments. */
-interface Sight {
-  readonly shown: string
+/** The value that a successful read or update returned, and the sequence number of its response. */
+interface Observation {
+  readonly observed: string
   readonly returned: number
 }
 
 const TOKEN_END = ';'
 
-export class Oracle {
+export class KvOracle {
   readonly #writes = new Map<string, Write[]>()
-  readonly #sights = new Map<string, Sight[]>()
-  /** Numbers that adds were answered. */
-  readonly #given = new Set<string>()
-  readonly #open = new Map<Asked, Write>()
+  readonly #observations = new Map<string, Observation[]>()
+  /** The results that adds have returned, as `key=number`. */
+  readonly #addResults = new Set<string>()
+  readonly #inFlight = new Map<KvInvocation, Write>()
   #clock = 0
 
-  /** A number for the next moment. */
-  moment(): number {
+  nextSequence(): number {
     return ++this.#clock
   }
 
@@ -49,121 +48,132 @@ export class Oracle {
     return [...this.#writes.keys()]
   }
 
-  invoked(asked: Asked): void {
-    if (asked.f === 'get') return
-    const write: Write = { value: writtenValue(asked), invoked: asked.order, acked: Number.POSITIVE_INFINITY, refused: false }
-    this.#of(asked.key).push(write)
-    this.#open.set(asked, write)
+  invoked(invocation: KvInvocation): void {
+    if (invocation.f === 'get') return
+    const write: Write = { value: writtenValue(invocation), invoked: invocation.order, acked: Number.POSITIVE_INFINITY, failed: false }
+    this.#writesOf(invocation.key).push(write)
+    this.#inFlight.set(invocation, write)
   }
 
-  ended(asked: Asked, result: OperationResult): void {
-    const now = this.moment()
-    const write = this.#open.get(asked)
+  ended(invocation: KvInvocation, result: OperationResult): void {
+    const now = this.nextSequence()
+    const write = this.#inFlight.get(invocation)
     if (write !== undefined) {
-      this.#open.delete(asked)
+      this.#inFlight.delete(invocation)
       if (result.outcome === 'ok') write.acked = now
-      if (result.outcome === 'fail') write.refused = true
+      if (result.outcome === 'fail') write.failed = true
     }
-    const shown = shownValue(asked, result)
-    if (shown === undefined) return
-    if (asked.key.startsWith('r')) this.#register(asked, shown)
-    else if (asked.key.startsWith('s')) this.#list(asked, shown ?? '', now)
-    else this.#counter(asked, Number(shown ?? '0'), now)
+    const observed = observedValue(invocation, result)
+    if (observed === undefined) return
+    if (invocation.key.startsWith('r')) this.#checkRegister(invocation, observed)
+    else if (invocation.key.startsWith('s')) this.#checkList(invocation, observed ?? '', now)
+    else this.#checkCounter(invocation, Number(observed ?? '0'), now)
   }
 
-  /** A node's own copy of a key after everything settled: every acknowledged write is in it, none twice. */
-  settledCopy(node: string, key: string, value: string | null): void {
-    const asked: Asked = { f: 'get', key, value: null, order: this.moment() }
+  /** Checks a node's local copy of a key after the cluster has settled: it must contain every acknowledged write exactly once. */
+  checkFinalCopy(node: string, key: string, value: string | null): void {
+    const invocation: KvInvocation = { f: 'get', key, value: null, order: this.nextSequence() }
     try {
-      this.ended(asked, { id: 0, outcome: 'ok', value, attempts: 1 })
+      this.ended(invocation, { id: 0, outcome: 'ok', value, attempts: 1 })
     } catch (error) {
       if (error instanceof Violation) throw new Violation(error.invariant, `the copy of ${node}: ${error.message}`)
       throw error
     }
   }
 
-  #of(key: string): Write[] {
-    const known = this.#writes.get(key)
-    if (known !== undefined) return known
+  #writesOf(key: string): Write[] {
+    const existing = this.#writes.get(key)
+    if (existing !== undefined) return existing
     const fresh: Write[] = []
     this.#writes.set(key, fresh)
     return fresh
   }
 
-  /** Shown v although another write was certainly after v's and acknowledged before the read began: stale (or lost). */
-  #register(asked: Asked, shown: string | null): void {
-    const writes = this.#of(asked.key)
-    const sources = writes.filter((write) => write.value === shown && !write.refused)
-    const latestStart = shown === null ? 0 : -1
-    if (shown !== null && sources.length === 0)
-      throw new Violation('phantom', `${asked.f} ${asked.key} showed ${shown}, which nobody wrote`)
+  /**
+   * Detects a stale read or lost write: the result is v, although a write that certainly followed v's was acknowledged before the read
+   * began.
+   */
+  #checkRegister(invocation: KvInvocation, observed: string | null): void {
+    const writes = this.#writesOf(invocation.key)
+    const sources = writes.filter((write) => write.value === observed && !write.failed)
+    const latestStart = observed === null ? 0 : -1
+    if (observed !== null && sources.length === 0)
+      throw new Violation('phantom', `${invocation.f} ${invocation.key} showed ${observed}, which nobody wrote`)
     if (sources.some((write) => write.acked === Number.POSITIVE_INFINITY)) return
     const lastPossible = Math.max(latestStart, ...sources.map((write) => write.acked))
-    const over = writes.find((write) => write.value !== shown && write.invoked > lastPossible && write.acked < asked.order)
-    if (over === undefined) return
-    const what = over.value === null ? 'the del' : `the write of ${over.value}`
+    const overwrite = writes.find((write) => write.value !== observed && write.invoked > lastPossible && write.acked < invocation.order)
+    if (overwrite === undefined) return
+    const what = overwrite.value === null ? 'the del' : `the write of ${overwrite.value}`
     throw new Violation(
       'read safety',
-      `${asked.f} ${asked.key} showed ${shown ?? 'none'}, but ${what} was acknowledged before it began and came after`,
+      `${invocation.f} ${invocation.key} showed ${observed ?? 'none'}, but ${what} was acknowledged before it began and came after`,
     )
   }
 
-  #list(asked: Asked, shown: string, now: number): void {
-    const tokens = shown.split(TOKEN_END).filter((token) => token !== '')
+  #checkList(invocation: KvInvocation, observed: string, now: number): void {
+    const tokens = observed.split(TOKEN_END).filter((token) => token !== '')
     const seen = new Set<string>()
-    const writes = this.#of(asked.key)
+    const writes = this.#writesOf(invocation.key)
     const byToken = new Map(writes.map((write) => [(write.value ?? '').slice(0, -1), write]))
     for (const token of tokens) {
-      if (seen.has(token)) throw new Violation('exactly once', `${asked.key} holds ${token} twice: one append took effect two times`)
+      if (seen.has(token)) throw new Violation('exactly once', `${invocation.key} holds ${token} twice: one append took effect two times`)
       seen.add(token)
       const write = byToken.get(token)
-      if (write === undefined || write.refused) throw new Violation('phantom', `${asked.key} holds ${token}, which nobody appended`)
+      if (write === undefined || write.failed) throw new Violation('phantom', `${invocation.key} holds ${token}, which nobody appended`)
     }
-    if (asked.f === 'append' && typeof asked.value === 'string' && !seen.has(asked.value.slice(0, -1))) {
-      throw new Violation('nothing lost', `append of ${asked.value} to ${asked.key} was answered with a list that lacks it`)
+    if (invocation.f === 'append' && typeof invocation.value === 'string' && !seen.has(invocation.value.slice(0, -1))) {
+      throw new Violation('nothing lost', `append of ${invocation.value} to ${invocation.key} was answered with a list that lacks it`)
     }
     for (const [token, write] of byToken) {
-      if (write.acked < asked.order && !seen.has(token)) {
-        throw new Violation('nothing lost', `append of ${token} to ${asked.key} was acknowledged, and a later ${asked.f} does not show it`)
+      if (write.acked < invocation.order && !seen.has(token)) {
+        throw new Violation(
+          'nothing lost',
+          `append of ${token} to ${invocation.key} was acknowledged, and a later ${invocation.f} does not show it`,
+        )
       }
     }
-    this.#growing(asked, shown, now, (before) => shown.startsWith(before))
+    this.#checkMonotonic(invocation, observed, now, (before) => observed.startsWith(before))
   }
 
-  #counter(asked: Asked, shown: number, now: number): void {
-    const writes = this.#of(asked.key).filter((write) => !write.refused)
-    const acked = writes.filter((write) => write.acked < asked.order).length
-    if (asked.f === 'add') {
-      const answer = `${asked.key}=${shown}`
-      if (this.#given.has(answer)) throw new Violation('exactly once', `two adds of 1 to ${asked.key} were given the same number, ${shown}`)
-      this.#given.add(answer)
+  #checkCounter(invocation: KvInvocation, observed: number, now: number): void {
+    const writes = this.#writesOf(invocation.key).filter((write) => !write.failed)
+    const acked = writes.filter((write) => write.acked < invocation.order).length
+    if (invocation.f === 'add') {
+      const answer = `${invocation.key}=${observed}`
+      if (this.#addResults.has(answer))
+        throw new Violation('exactly once', `two adds of 1 to ${invocation.key} were given the same number, ${observed}`)
+      this.#addResults.add(answer)
     }
-    if (shown > writes.length)
-      throw new Violation('exactly once', `${asked.key} shows ${shown}, but only ${writes.length} adds of 1 were ever asked`)
-    if (shown < acked) throw new Violation('nothing lost', `${asked.key} shows ${shown} after ${acked} acknowledged adds of 1`)
-    this.#growing(asked, String(shown), now, (before) => Number(before) <= shown)
+    if (observed > writes.length)
+      throw new Violation('exactly once', `${invocation.key} shows ${observed}, but only ${writes.length} adds of 1 were ever asked`)
+    if (observed < acked) throw new Violation('nothing lost', `${invocation.key} shows ${observed} after ${acked} acknowledged adds of 1`)
+    this.#checkMonotonic(invocation, String(observed), now, (before) => Number(before) <= observed)
   }
 
-  /** Lists and counters only grow: what was shown before this operation began is still there. */
-  #growing(asked: Asked, shown: string, now: number, holds: (before: string) => boolean): void {
-    const sights = this.#sights.get(asked.key) ?? []
-    this.#sights.set(asked.key, sights)
-    const bad = sights.find((sight) => sight.returned < asked.order && !holds(sight.shown))
+  /** Lists and counters only grow, so a result must include everything returned before this operation began. */
+  #checkMonotonic(invocation: KvInvocation, observed: string, now: number, holds: (before: string) => boolean): void {
+    const observations = this.#observations.get(invocation.key) ?? []
+    this.#observations.set(invocation.key, observations)
+    const bad = observations.find((observation) => observation.returned < invocation.order && !holds(observation.observed))
     if (bad !== undefined)
-      throw new Violation('read safety', `${asked.f} ${asked.key} showed ${shown} after an earlier answer had shown ${bad.shown}`)
-    sights.push({ shown, returned: now })
+      throw new Violation(
+        'read safety',
+        `${invocation.f} ${invocation.key} showed ${observed} after an earlier answer had shown ${bad.observed}`,
+      )
+    observations.push({ observed, returned: now })
   }
 }
 
-/** The text that a write leaves, null for absence; add has no value of its own. */
-function writtenValue(asked: Asked): string | null {
-  if (asked.f === 'cas' && Array.isArray(asked.value)) return (asked.value as readonly [string | null, string | null])[1]
-  return typeof asked.value === 'string' ? asked.value : null
+/** Returns the value that a write stores, or null for a delete. */
+function writtenValue(invocation: KvInvocation): string | null {
+  if (invocation.f === 'cas' && Array.isArray(invocation.value)) return (invocation.value as readonly [string | null, string | null])[1]
+  return typeof invocation.value === 'string' ? invocation.value : null
 }
 
-/** What the answer shows of the key; undefined if nothing. */
-function shownValue(asked: Asked, result: OperationResult): string | null | undefined {
-  if (result.outcome === 'ok' && (asked.f === 'get' || asked.f === 'append' || asked.f === 'add')) return result.value ?? null
-  if (result.outcome === 'fail' && asked.f === 'cas' && result.was !== undefined) return result.was
+/** Returns the key's value as the result reveals it, or undefined if it reveals none. */
+function observedValue(invocation: KvInvocation, result: OperationResult): string | null | undefined {
+  if (result.outcome === 'ok' && (invocation.f === 'get' || invocation.f === 'append' || invocation.f === 'add'))
+    return result.value ?? null
+  if (result.outcome === 'fail' && invocation.f === 'cas' && result.was !== undefined) return result.was
   return undefined
 }

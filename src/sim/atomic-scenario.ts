@@ -1,26 +1,26 @@
-/** Seeds of a store that behaves as one copy of each key: many elections' worth of faults in a few seconds, on few keys. */
+/** Draws the scenario for a linearizable key-value store: many elections' worth of faults in a few seconds, on few keys. */
 import { nodeIds } from '../machine/ids.ts'
-import { type Random, seeded } from '../machine/random.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
 import { MS, SECOND } from '../machine/time.ts'
 import type { Mode } from '../modes/mode.ts'
-import { CALM } from './network.ts'
-import { defaultSettings, drawFaults, drawNetwork, drawPace, drawSettings, type Scenario } from './scenario.ts'
+import { FAULT_FREE_NETWORK } from './network.ts'
+import { defaultSettings, drawFaults, drawFaultTiming, drawNetwork, drawSettings, type Scenario } from './scenario.ts'
 
-export interface AtomicScenario extends Scenario {
+export interface KvScenario extends Scenario {
   readonly keys: readonly string[]
-  /** The chance that an operation is pinned to one node: reads through followers, writes at nodes that do not lead. */
+  /** The probability that an operation is pinned to one node, which tests reads and writes at non-leaders. */
   readonly pinned: number
-  /** The chance that a put is too long for one datagram. */
+  /** The probability that a put's value exceeds one datagram. */
   readonly long: number
   /** Operations of the mode that this seed's clients never use. */
   readonly omitted?: readonly string[]
 }
 
-/** The share of seeds whose clients are in a hurry. */
-const HASTY_SHARE = 0.15
+/** The fraction of seeds whose clients use short timeouts. */
+const SHORT_TIMEOUT_SHARE = 0.15
 
-/** Clients give up early and then pause, leaders die often, and second copies come late: what was refused must stay refused. */
-function hasty(scenario: AtomicScenario, mode: Mode, random: Random): AtomicScenario {
+/** Clients time out early, leaders crash often, and duplicates arrive late. Tests that a rejected write never takes effect later. */
+function withShortTimeouts(scenario: KvScenario, mode: Mode, random: Random): KvScenario {
   const preset = random.pick(['default', ...Object.keys(mode.presets)])
   return {
     ...scenario,
@@ -51,11 +51,13 @@ function hasty(scenario: AtomicScenario, mode: Mode, random: Random): AtomicScen
   }
 }
 
-/** The share of seeds in which a leader that was left behind goes on for seconds. */
-const LEFT_BEHIND_SHARE = 0.12
+/** The fraction of seeds in which a deposed leader keeps running for seconds. */
+const STALE_LEADER_SHARE = 0.12
 
-/** Old leaders are not told and are asked all the same, and nodes go over to them: whatever a leader remembers of others may be out of date. */
-function leftBehind(scenario: AtomicScenario, mode: Mode, random: Random): AtomicScenario {
+/**
+ * Deposed leaders still get requests, and nodes switch to their side of the partition. Tests a leader's stale knowledge of its followers.
+ */
+function withStaleLeader(scenario: KvScenario, mode: Mode, random: Random): KvScenario {
   const { paper = {}, fast = {} } = mode.presets
   return {
     ...scenario,
@@ -64,12 +66,12 @@ function leftBehind(scenario: AtomicScenario, mode: Mode, random: Random): Atomi
     keys: ['r1', 's1'],
     nodes: nodeIds(random.pick([3, 5, 5])),
     clients: Array.from({ length: 6 }, (_, i) => `c${i + 1}`),
-    network: { ...CALM, jitterUs: random.pick([200, 2 * MS]) },
+    network: { ...FAULT_FREE_NETWORK, jitterUs: random.pick([200, 2 * MS]) },
     syncUs: [50, 500],
     faults: { 'change-sides': 2, 'late-answers': 2 },
     faultEveryUs: 400 * MS,
     keepMajority: true,
-    ...chaosFor(random.between(8, 12) * SECOND),
+    ...faultPhaseOf(random.between(8, 12) * SECOND),
     thinkUs: 30 * MS,
     pinned: 0.7,
     long: 0,
@@ -77,56 +79,56 @@ function leftBehind(scenario: AtomicScenario, mode: Mode, random: Random): Atomi
   }
 }
 
-export function drawAtomicScenario(mode: Mode, seed: number): AtomicScenario {
-  const random = seeded(`${seed}/scenario`)
-  const plain = drawPlain(mode, seed, random)
-  if (random.chance(HASTY_SHARE)) return withMore(hasty(plain, mode, random), mode)
-  return withMore(random.chance(LEFT_BEHIND_SHARE) ? leftBehind(plain, mode, random) : plain, mode)
+export function drawKvScenario(mode: Mode, seed: number): KvScenario {
+  const random = seededRandom(`${seed}/scenario`)
+  const base = drawBaseScenario(mode, seed, random)
+  if (random.chance(SHORT_TIMEOUT_SHARE)) return withModeFeatures(withShortTimeouts(base, mode, random), mode)
+  return withModeFeatures(random.chance(STALE_LEADER_SHARE) ? withStaleLeader(base, mode, random) : base, mode)
 }
 
-/** What only some modes have. */
-function withMore(scenario: AtomicScenario, mode: Mode): AtomicScenario {
-  return withMembers(withLeases(withSnapshots(scenario, mode), mode), mode)
+/** Adds snapshots, leases and membership changes, if the mode supports them. */
+function withModeFeatures(scenario: KvScenario, mode: Mode): KvScenario {
+  return withMembershipChanges(withLeases(withSnapshots(scenario, mode), mode), mode)
 }
 
-/** The share of seeds in which nodes come and go, and the lead is handed over. */
-const MOVING_SHARE = 0.35
+/** The fraction of seeds with membership changes and leadership transfers. */
+const MEMBERSHIP_CHANGE_SHARE = 0.35
 
-function withMembers(scenario: AtomicScenario, mode: Mode): AtomicScenario {
-  const random = seeded(`${scenario.seed}/moving members`)
-  if (mode.logsMembers !== true || !random.chance(MOVING_SHARE)) return scenario
+function withMembershipChanges(scenario: KvScenario, mode: Mode): KvScenario {
+  const random = seededRandom(`${scenario.seed}/moving members`)
+  if (mode.membershipInLog !== true || !random.chance(MEMBERSHIP_CHANGE_SHARE)) return scenario
   const size = scenario.nodes.length
   const moves = { join: random.between(1, 4), leave: random.between(1, 3), promote: random.between(0, 1), transfer: random.between(0, 2) }
   return {
     ...scenario,
     spares: nodeIds(size + random.pick([0, 1, 1, 2])).slice(size),
     faults: { ...scenario.faults, ...moves },
-    fewestMembers: 1,
-    endsLeavers: random.pick([0, 0.5, 1]),
+    minMembers: 1,
+    stopLeaverChance: random.pick([0, 0.5, 1]),
   }
 }
 
-/** The share of seeds whose leaders answer reads under a lease. */
+/** The fraction of seeds whose leaders serve reads under a lease. */
 const LEASE_SHARE = 0.35
 
-function withLeases(scenario: AtomicScenario, mode: Mode): AtomicScenario {
-  const random = seeded(`${scenario.seed}/leases`)
+function withLeases(scenario: KvScenario, mode: Mode): KvScenario {
+  const random = seededRandom(`${scenario.seed}/leases`)
   if (!mode.settings.some(({ name }) => name === 'lease-percent') || !random.chance(LEASE_SHARE)) return scenario
-  return leased(scenario)
+  return enableLeaseReads(scenario)
 }
 
-/** With lease reads, and the two rules that they need. */
-export function leased(scenario: AtomicScenario): AtomicScenario {
+/** Enables lease reads and the two settings that they require. */
+export function enableLeaseReads(scenario: KvScenario): KvScenario {
   const needed = { 'check-quorum': 'on', 'lease-refusal': 'on' }
   return { ...scenario, settings: { ...scenario.settings, ...needed, reads: 'lease' }, preset: `${scenario.preset}, leases` }
 }
 
-/** The share of seeds whose logs begin anew every few entries; in the others they hardly ever do. */
+/** The fraction of seeds that take a snapshot every few entries. The others hardly ever take one. */
 const SNAPSHOT_SHARE = 0.6
 
-/** Where a mode has snapshots: few entries from one to the next, few or none kept behind it, and often more than one chunk. */
-function withSnapshots(scenario: AtomicScenario, mode: Mode): AtomicScenario {
-  const random = seeded(`${scenario.seed}/snapshots`)
+/** Makes snapshots frequent, keeps few or no log entries after them, and often splits them into several chunks. */
+function withSnapshots(scenario: KvScenario, mode: Mode): KvScenario {
+  const random = seededRandom(`${scenario.seed}/snapshots`)
   if (!mode.settings.some(({ name }) => name === 'snapshot-after') || !random.chance(SNAPSHOT_SHARE)) return scenario
   const settings = {
     ...scenario.settings,
@@ -137,11 +139,11 @@ function withSnapshots(scenario: AtomicScenario, mode: Mode): AtomicScenario {
   return { ...scenario, settings }
 }
 
-function chaosFor(chaosUs: number): Pick<Scenario, 'chaosUs' | 'mostChaosUs'> {
-  return { chaosUs, mostChaosUs: chaosUs }
+function faultPhaseOf(chaosUs: number): Pick<Scenario, 'faultPhaseUs' | 'maxFaultPhaseUs'> {
+  return { faultPhaseUs: chaosUs, maxFaultPhaseUs: chaosUs }
 }
 
-function drawPlain(mode: Mode, seed: number, random: Random): AtomicScenario {
+function drawBaseScenario(mode: Mode, seed: number, random: Random): KvScenario {
   const size = random.pick([1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7])
   return {
     seed,
@@ -157,13 +159,13 @@ function drawPlain(mode: Mode, seed: number, random: Random): AtomicScenario {
       [5 * MS, 40 * MS],
     ] as const),
     faults: drawFaults(random),
-    fewestMembers: size,
-    endsLeavers: 0,
+    minMembers: size,
+    stopLeaverChance: 0,
     wipes: 'majority-remembers',
-    ...drawPace(random),
+    ...drawFaultTiming(random),
     keepMajority: random.chance(0.6),
-    oddLive: null,
-    ...chaosFor(random.between(3, 7) * SECOND),
+    liveSettingValues: null,
+    ...faultPhaseOf(random.between(3, 7) * SECOND),
     timerLateUs: random.pick([0, 200, 2 * MS]),
     keys: ['r1', 'r2', 's1', 'n1'].slice(0, random.between(2, 4)),
     thinkUs: random.pick([8 * MS, 25 * MS, 80 * MS]),

@@ -1,75 +1,75 @@
 /**
- * What clients ask of locks and queues, beside keys, in a part of the seeds. It draws from a generator of its own, so that all other seeds keep their
- * meaning. The checkers judge the answers after the run.
+ * Adds lock and queue requests to the key-value workload in some seeds. Uses its own random stream, so that other seeds are unaffected. The
+ * checkers verify the results after the run.
  */
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import { type Random, seeded } from '../machine/random.ts'
-import type { Ask } from './trial.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
+import type { ClientRequest } from './trial.ts'
 
-/** The share of seeds that use them. */
-const SHARE = 0.4
-/** Of what a client asks there. */
-const ASKED_SHARE = 0.5
-/** A write names the token that its client had last, whether the lease is over or not. */
+/** The fraction of seeds that use locks and queues. */
+const SEED_SHARE = 0.4
+/** The fraction of such a seed's requests that go to locks and queues. */
+const REQUEST_SHARE = 0.5
+/** The fraction of writes that carry the client's latest fencing token, even if its lease has expired. */
 const FENCED_SHARE = 0.3
 
 const LOCKS = ['l1', 'l2'] as const
 const QUEUES = ['q1'] as const
 const MIX = ['lock', 'lock', 'renew', 'unlock', 'holder', 'push', 'push', 'take', 'take', 'take', 'done', 'done', 'queue'] as const
 
-interface Known {
-  /** The newest token of each lock that this client was given. */
+interface ClientState {
+  /** The latest fencing token that this client received for each lock. */
   readonly tokens: Map<string, number>
-  /** Of the job that it took last. */
+  /** The receipt of the job that this client took last. */
   receipt: string | null
 }
 
-export class BesideKeys {
+export class LockQueueWorkload {
   readonly #random: Random
-  readonly #clients = new Map<EndpointId, Known>()
-  readonly #pending = new Map<EndpointId, Ask>()
+  readonly #clients = new Map<EndpointId, ClientState>()
+  readonly #pending = new Map<EndpointId, ClientRequest>()
   #jobs = 0
 
-  /** Null for a seed, or a mode, that asks keys alone. */
-  static draw(seed: number, operations: readonly string[]): BesideKeys | null {
-    const random = seeded(`${seed}/beside keys`)
-    return operations.includes('lock') && random.chance(SHARE) ? new BesideKeys(random) : null
+  /** Returns null if the seed or the mode uses keys only. */
+  static draw(seed: number, operations: readonly string[]): LockQueueWorkload | null {
+    const random = seededRandom(`${seed}/beside keys`)
+    return operations.includes('lock') && random.chance(SEED_SHARE) ? new LockQueueWorkload(random) : null
   }
 
   private constructor(random: Random) {
     this.#random = random
   }
 
-  /** In place of what the client would ask of the keys, or with a fence in front of that. */
-  next(client: EndpointId, ask: Ask): Ask {
-    const known = this.#client(client)
-    if (this.#random.chance(ASKED_SHARE)) return this.#draw(known)
+  /** Replaces a key request with a lock or queue request, adds a fencing token to it, or returns it unchanged. */
+  next(client: EndpointId, request: ClientRequest): ClientRequest {
+    const state = this.#client(client)
+    if (this.#random.chance(REQUEST_SHARE)) return this.#draw(state)
     const lock = this.#random.pick(LOCKS)
-    const token = known.tokens.get(lock)
-    if (ask.f === 'get' || token === undefined || !this.#random.chance(FENCED_SHARE)) return ask
-    return { ...ask, options: { fence: `${lock}:${token}` } }
+    const token = state.tokens.get(lock)
+    if (request.f === 'get' || token === undefined || !this.#random.chance(FENCED_SHARE)) return request
+    return { ...request, options: { fence: `${lock}:${token}` } }
   }
 
-  asked(client: EndpointId, ask: Ask): void {
-    this.#pending.set(client, ask)
+  onRequest(client: EndpointId, request: ClientRequest): void {
+    this.#pending.set(client, request)
   }
 
-  ended(client: EndpointId, { outcome, facts = {} }: OperationResult): void {
-    const asked = this.#pending.get(client)
+  onResult(client: EndpointId, { outcome, facts = {} }: OperationResult): void {
+    const sent = this.#pending.get(client)
     this.#pending.delete(client)
-    if (asked === undefined || outcome !== 'ok') return
-    if (asked.f === 'lock') this.#client(client).tokens.set(asked.key, Number(facts.token))
-    if (asked.f === 'take' && facts.receipt !== undefined) this.#client(client).receipt = String(facts.receipt)
+    if (sent === undefined || outcome !== 'ok') return
+    if (sent.f === 'lock') this.#client(client).tokens.set(sent.key, Number(facts.token))
+    if (sent.f === 'take' && facts.receipt !== undefined) this.#client(client).receipt = String(facts.receipt)
   }
 
-  /** What one more client asks in the end, so that each store has shown what it still has. */
-  last(): readonly Ask[] {
-    const lock: Ask = { f: 'lock', key: 'last', value: '1s' }
-    const jobs = QUEUES.flatMap((key): Ask[] => [this.#push(key), { f: 'queue', key, value: null }])
-    return [lock, ...jobs, ...LOCKS.map((key): Ask => ({ f: 'holder', key, value: null }))]
+  /** Returns the requests that reveal the final state of every lock and queue. */
+  finalRequests(): readonly ClientRequest[] {
+    const lock: ClientRequest = { f: 'lock', key: 'last', value: '1s' }
+    const jobs = QUEUES.flatMap((key): ClientRequest[] => [this.#push(key), { f: 'queue', key, value: null }])
+    return [lock, ...jobs, ...LOCKS.map((key): ClientRequest => ({ f: 'holder', key, value: null }))]
   }
 
-  #draw(known: Known): Ask {
+  #draw(state: ClientState): ClientRequest {
     const f = this.#random.pick(MIX)
     const queue = this.#random.pick(QUEUES)
     const lock = this.#random.pick(LOCKS)
@@ -83,8 +83,8 @@ export class BesideKeys {
       case 'take':
         return { f, key: queue, value: `${this.#random.between(20, 1_000)}ms` }
       case 'done': {
-        const { receipt } = known
-        known.receipt = null
+        const { receipt } = state
+        state.receipt = null
         return receipt === null ? this.#push(queue) : { f, key: queue, value: receipt }
       }
       case 'push':
@@ -94,14 +94,14 @@ export class BesideKeys {
     }
   }
 
-  #push(key: string): Ask {
+  #push(key: string): ClientRequest {
     return { f: 'push', key, value: `job ${++this.#jobs}` }
   }
 
-  #client(id: EndpointId): Known {
-    const known = this.#clients.get(id)
-    if (known !== undefined) return known
-    const fresh: Known = { tokens: new Map(), receipt: null }
+  #client(id: EndpointId): ClientState {
+    const state = this.#clients.get(id)
+    if (state !== undefined) return state
+    const fresh: ClientState = { tokens: new Map(), receipt: null }
     this.#clients.set(id, fresh)
     return fresh
   }

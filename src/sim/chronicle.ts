@@ -1,82 +1,82 @@
-/** What is written down of a run: every happening for the trace's digest, and the rows that a person reads. */
+/** Writes a run's events to its trace: all of them into the hash, and the notable ones as readable rows. */
 import type { EndpointId, MachineEvent, Operation, OperationResult } from '../machine/contract.ts'
 import type { Mode } from '../modes/mode.ts'
-import type { Monitor } from './monitor.ts'
-import type { Trace } from './trace.ts'
+import type { InvariantChecker } from './monitor.ts'
+import type { SimTrace } from './trace.ts'
 
-export interface ChronicleOptions {
+export interface TraceWriterOptions {
   readonly mode: Mode
-  readonly monitor: Monitor
-  readonly trace: Trace
+  readonly checker: InvariantChecker
+  readonly trace: SimTrace
   now(): number
 }
 
-/** How much of a long answer a row shows: its end, where lists grow. */
-const ROW_VALUE = 32
+/** Number of characters of a value that a row shows. Results show their end, where lists grow. */
+const MAX_VALUE_CHARS = 32
 
-export class Chronicle {
-  readonly #options: ChronicleOptions
+export class TraceWriter {
+  readonly #options: TraceWriterOptions
   readonly #numbers = new Map<EndpointId, number>()
   /** The last row of each node. */
-  readonly #rows = new Map<EndpointId, string>()
+  readonly #lastRows = new Map<EndpointId, string>()
 
-  constructor(options: ChronicleOptions) {
+  constructor(options: TraceWriterOptions) {
     this.#options = options
   }
 
-  /** Endpoints are numbered as they come. */
-  enters(id: EndpointId): void {
+  /** Numbers the endpoints in order of creation, for the hash. */
+  addEndpoint(id: EndpointId): void {
     this.#numbers.set(id, this.#numbers.size + 1)
   }
 
-  note(kind: Parameters<Trace['note']>[1], id: EndpointId, content: Uint8Array | string | null): void {
+  hashEvent(kind: Parameters<SimTrace['hashEvent']>[1], id: EndpointId, content: Uint8Array | string | null): void {
     const { trace, now } = this.#options
-    trace.note(now(), kind, this.#numbers.get(id) ?? 0, content)
+    trace.hashEvent(now(), kind, this.#numbers.get(id) ?? 0, content)
   }
 
-  say(text: string): void {
-    this.#tell(text, text)
+  log(text: string): void {
+    this.#hashAndLog(text, text)
   }
 
-  asks(client: EndpointId, operation: Operation): void {
+  logRequest(client: EndpointId, operation: Operation): void {
     const value = JSON.stringify(operation.value)
-    this.note('invoke', client, `${operation.f} ${operation.key} ${value}`)
-    const shown = operation.value === null ? '' : ` ${value.slice(0, ROW_VALUE)}`
+    this.hashEvent('invoke', client, `${operation.f} ${operation.key} ${value}`)
+    const shown = operation.value === null ? '' : ` ${value.slice(0, MAX_VALUE_CHARS)}`
     const via = operation.via === undefined ? '' : ` via ${operation.via}`
     const text = `${client} asks ${operation.f} ${operation.key}${shown}${via}`
     const fence = operation.options?.fence
-    this.#tell(text, fence === undefined ? text : `${text} fence=${fence}`)
+    this.#hashAndLog(text, fence === undefined ? text : `${text} fence=${fence}`)
   }
 
-  hears(client: EndpointId, result: OperationResult): void {
-    this.note('result', client, JSON.stringify(result))
-    const answer = result.outcome === 'ok' ? (result.value ?? '').slice(-ROW_VALUE) : (result.code ?? '')
+  logResult(client: EndpointId, result: OperationResult): void {
+    this.hashEvent('result', client, JSON.stringify(result))
+    const answer = result.outcome === 'ok' ? (result.value ?? '').slice(-MAX_VALUE_CHARS) : (result.code ?? '')
     const text = `${client} hears ${result.outcome} ${answer}`.trimEnd()
-    this.#tell(text, text.replaceAll('\n', '; '))
+    this.#hashAndLog(text, text.replaceAll('\n', '; '))
   }
 
-  /** A row when the node's line changed, and one for each event that people would see. */
-  stepped(id: EndpointId, status: unknown, events: readonly MachineEvent[]): void {
-    const { monitor, mode } = this.#options
-    const row = monitor.watchesStatus ? monitor.row(id, status) : null
-    if (row !== null && row !== this.#rows.get(id)) {
-      this.#rows.set(id, row)
+  /** Writes a row if the node's status row changed, and one for each event that the mode describes. */
+  logStep(id: EndpointId, status: unknown, events: readonly MachineEvent[]): void {
+    const { checker, mode } = this.#options
+    const row = checker.needsStatus ? checker.formatStatus(id, status) : null
+    if (row !== null && row !== this.#lastRows.get(id)) {
+      this.#lastRows.set(id, row)
       this.#row(row)
     }
     for (const event of events) {
-      const text = mode.describe(id, event)
+      const text = mode.describeEvent(id, event)
       if (text !== null) this.#row(text)
     }
   }
 
-  /** `noted` goes into the hash of the run, so its words stay as they are. */
-  #tell(noted: string, shown: string): void {
-    this.note('fault', '', noted)
+  /** `hashed` goes into the trace hash, so changing its wording changes the hash of every run. */
+  #hashAndLog(hashed: string, shown: string): void {
+    this.hashEvent('fault', '', hashed)
     this.#row(shown)
   }
 
   #row(text: string): void {
     const { trace, now } = this.#options
-    trace.row(now(), text)
+    trace.addRow(now(), text)
   }
 }

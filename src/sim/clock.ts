@@ -1,10 +1,10 @@
 /**
- * A node's own clocks, bent out of true time: the monotonic one runs a little fast or slow from an arbitrary origin, the wall
- * clock also jumps. A pause does not stop them (Linux CLOCK_MONOTONIC runs on during SIGSTOP).
+ * A node's simulated clocks. The monotonic clock has its own origin and rate; the wall clock can also jump. A pause does not stop them,
+ * just as CLOCK_MONOTONIC runs on during SIGSTOP.
  */
 import { MS } from '../machine/time.ts'
 
-export class BentClock {
+export class SimClock {
   #baseTrueUs = 0
   #baseLocalUs: number
   #rate: number
@@ -31,7 +31,7 @@ export class BentClock {
     return this.#wallOffsetMs + Math.floor(this.localUs(trueUs) / MS)
   }
 
-  /** From now on the clock runs at this rate; it never jumps. */
+  /** Changes the clock's rate without a jump. */
   drift(trueUs: number, rate: number): void {
     const local = this.localUs(trueUs)
     this.#baseTrueUs = trueUs

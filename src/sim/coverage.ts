@@ -1,9 +1,9 @@
 /** `sim --coverage`: in how many seeds each of a mode's declared situations occurred. */
-import { alignedLines } from '../machine/aligned.ts'
+import { alignColumns } from '../machine/aligned.ts'
 import type { Situation } from '../machine/situations.ts'
 
 export interface SituationCount extends Situation {
-  /** The number of seeds in which it occurred at least once. */
+  /** Number of seeds in which the situation occurred at least once. */
   readonly seeds: number
 }
 
@@ -32,7 +32,7 @@ export function joinCoverage(
     const sum = modes.get(mode) ?? { seeds: 0, counts: new Map<string, SituationCount>() }
     modes.set(mode, sum)
     sum.seeds += done
-    for (const one of coverage) sum.counts.set(one.name, { ...one, seeds: one.seeds + (sum.counts.get(one.name)?.seeds ?? 0) })
+    for (const count of coverage) sum.counts.set(count.name, { ...count, seeds: count.seeds + (sum.counts.get(count.name)?.seeds ?? 0) })
   }
   return [...modes].map(([mode, { seeds, counts }]) => ({ mode, seeds, counts: [...counts.values()] }))
 }
@@ -41,9 +41,9 @@ export function joinCoverage(
 export function coverageTable(mode: string, counts: readonly SituationCount[], seeds: number): string[] {
   const rows = counts
     .toSorted((a, b) => b.seeds - a.seeds)
-    .map((one) => [one.seeds === 0 ? 'never' : String(one.seeds), one.name, one.about])
-  const missed = counts.filter((one) => one.seeds === 0).map(({ name }) => name)
+    .map((count) => [count.seeds === 0 ? 'never' : String(count.seeds), count.name, count.about])
+  const missed = counts.filter((count) => count.seeds === 0).map(({ name }) => name)
   const summary = `coverage: ${counts.length - missed.length} of ${counts.length} situations of ${mode} occurred in ${seeds} seeds`
   const advice = missed.length === 0 ? [] : [`coverage: never occurred: ${missed.join(' ')}. Run more seeds: 300 reach them all`]
-  return [...alignedLines([['seeds', 'situation', 'what happens'], ...rows]), summary, ...advice]
+  return [...alignColumns([['seeds', 'situation', 'what happens'], ...rows]), summary, ...advice]
 }

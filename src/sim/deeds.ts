@@ -1,12 +1,12 @@
-/** One thing done to the world, as data: a run's faults can be written down, done again without the one who drew them, and left out one by one. */
+/** Fault actions as plain data, so that a run's faults can be recorded, replayed without the nemesis, and removed during shrinking. */
 import { unreachable } from '../machine/assert.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import { MS } from '../machine/time.ts'
-import type { Arena } from './arena.ts'
-import type { Endpoint } from './endpoint.ts'
+import type { FaultInjector } from './arena.ts'
+import type { SimEndpoint } from './endpoint.ts'
 import type { NetworkProfile } from './network.ts'
 
-export type Deed =
+export type FaultAction =
   | { readonly does: 'kill' | 'power-cut' | 'wipe' | 'restart' | 'sleep' | 'wake'; readonly node: EndpointId }
   | { readonly does: 'cut' | 'mend' | 'hold'; readonly from: EndpointId; readonly to: EndpointId }
   | { readonly does: 'release' }
@@ -15,92 +15,94 @@ export type Deed =
   | { readonly does: 'clock'; readonly node: EndpointId; readonly rate: number; readonly jumpMs: number }
   | { readonly does: 'set'; readonly node: EndpointId; readonly name: string; readonly value: string }
 
-/** Does it, where it still can be done: with other faults left out, a node that was to be killed may sleep, or be dead already. */
-export function perform(arena: Arena, deed: Deed): void {
-  switch (deed.does) {
+/** Applies an action if it still fits the state. After shrinking, a node that was to be killed may already be down. */
+export function applyFaultAction(injector: FaultInjector, action: FaultAction): void {
+  switch (action.does) {
     case 'cut':
-      arena.network.cut(deed.from, deed.to)
+      injector.network.cut(action.from, action.to)
       return
     case 'mend':
-      arena.network.join(deed.from, deed.to)
+      injector.network.join(action.from, action.to)
       return
     case 'hold':
-      arena.network.hold(deed.from, deed.to)
+      injector.network.hold(action.from, action.to)
       return
     case 'release':
-      arena.releaseHeld()
+      injector.releaseHeld()
       return
     case 'network':
-      arena.network.shape(deed.profile)
+      injector.network.setProfile(action.profile)
       return
     default:
       break
   }
-  const node = [...arena.nodes, ...arena.helpers].find(({ id }) => id === deed.node)
-  if (node !== undefined) performOn(arena, node, deed)
+  const node = [...injector.nodes, ...injector.helpers].find(({ id }) => id === action.node)
+  if (node !== undefined) applyToNode(injector, node, action)
 }
 
-type NodeDeed = Extract<Deed, { node: EndpointId }>
+type NodeFaultAction = Extract<FaultAction, { node: EndpointId }>
 
-function performOn(arena: Arena, node: Endpoint, deed: NodeDeed): void {
-  switch (deed.does) {
+function applyToNode(injector: FaultInjector, node: SimEndpoint, action: NodeFaultAction): void {
+  switch (action.does) {
     case 'kill':
     case 'power-cut':
-      if (node.state !== 'down') arena.crash(node, deed.does === 'power-cut')
+      if (node.state !== 'down') injector.crash(node, action.does === 'power-cut')
       return
     case 'wipe':
-      // With other faults left out, its disk may be one too many: then standing still is right, and shows nothing.
-      if (node.state === 'down' && arena.mayLose(node) !== false) arena.wipe(node)
+      // After shrinking, this wipe might exceed what the protocol tolerates, and the resulting stall would be no bug.
+      if (node.state === 'down' && injector.canLoseDisk(node) !== false) injector.wipe(node)
       return
     case 'restart':
-      if (node.state === 'down') arena.restart(node)
+      if (node.state === 'down') injector.restart(node)
       return
     case 'sleep':
-      if (node.state === 'up') arena.sleep(node)
+      if (node.state === 'up') injector.pause(node)
       return
     case 'wake':
-      if (node.state === 'asleep') arena.wake(node)
+      if (node.state === 'asleep') injector.resume(node)
       return
     case 'slow-disk':
-      arena.slowDisk(node.id, deed.extraUs)
+      injector.slowDisk(node.id, action.extraUs)
       return
     case 'clock':
-      arena.bendClock(node, deed.rate, deed.jumpMs)
+      injector.skewClock(node, action.rate, action.jumpMs)
       return
     case 'set':
-      if (node.state === 'up') arena.set(node, deed.name, deed.value)
+      if (node.state === 'up') injector.set(node, action.name, action.value)
       return
     default:
-      unreachable(deed)
+      unreachable(action)
   }
 }
 
-/** What a person reads, a row for each kind of deed; what the world says itself is left out. */
-export function inWords(deeds: readonly Deed[]): readonly string[] {
-  const links = (does: Deed['does']): readonly string[] =>
-    deeds.flatMap((deed) => (deed.does === does && 'from' in deed ? [`${deed.from}>${deed.to}`] : []))
+/** Formats actions as trace rows, one per kind of link action. Omits those that the world logs itself. */
+export function describeFaultActions(actions: readonly FaultAction[]): readonly string[] {
+  const links = (does: FaultAction['does']): readonly string[] =>
+    actions.flatMap((action) => (action.does === does && 'from' in action ? [`${action.from}>${action.to}`] : []))
   const linkRows = (['cut', 'mend', 'hold'] as const)
     .filter((does) => links(does).length > 0)
     .map((does) => `${does} ${links(does).join(' ')}`)
-  return [...linkRows, ...deeds.map(ofOne).filter((words) => words !== null)]
+  return [...linkRows, ...actions.map(describeAction).filter((line) => line !== null)]
 }
 
-function ofOne(deed: Deed): string | null {
-  switch (deed.does) {
+function describeAction(action: FaultAction): string | null {
+  switch (action.does) {
     case 'kill':
     case 'sleep':
     case 'wipe':
-      return `${deed.does} ${deed.node}`
+      return `${action.does} ${action.node}`
     case 'release':
       return 'release what was held'
     case 'network':
-      return `network: loss ${deed.profile.loss}, doubled ${deed.profile.duplicate}, up to ${deed.profile.jitterUs / MS} ms late`
+      return `network: loss ${action.profile.loss}, doubled ${action.profile.duplicate}, up to ${action.profile.jitterUs / MS} ms late`
     case 'slow-disk':
-      return deed.extraUs === 0 ? `the disk of ${deed.node} is quick again` : `each sync of ${deed.node} takes ${deed.extraUs / MS} ms more`
+      return action.extraUs === 0
+        ? `the disk of ${action.node} is quick again`
+        : `each sync of ${action.node} takes ${action.extraUs / MS} ms more`
     case 'clock':
-      return `the clock of ${deed.node} runs at x${deed.rate}${deed.jumpMs === 0 ? '' : ` and jumps by ${deed.jumpMs} ms`}`
+      return `the clock of ${action.node} runs at x${action.rate}${action.jumpMs === 0 ? '' : ` and jumps by ${action.jumpMs} ms`}`
     case 'set':
-      return `set ${deed.name}=${deed.value} on ${deed.node}`
+      return `set ${action.name}=${action.value} on ${action.node}`
     case 'cut':
     case 'mend':
     case 'hold':
@@ -109,6 +111,6 @@ function ofOne(deed: Deed): string | null {
     case 'wake':
       return null
     default:
-      return unreachable(deed)
+      return unreachable(action)
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A node's disk: two append-only streams in segments, each with what was written, what of it is synced, and the side file that says so.
- * A kill keeps the page cache; a power cut keeps what was synced and a random part of the rest, torn anywhere.
+ * A simulated disk with a node's two segmented streams and their sync marks. A kill preserves the page cache; a power cut preserves the
+ * synced data and a random prefix of the rest.
  */
 import { assert } from '../machine/assert.ts'
 import type { Stream } from '../machine/contract.ts'
@@ -10,17 +10,17 @@ import type { DiskWrite, SegmentDrop, StoredStream } from '../node/types.ts'
 export const STREAMS: readonly Stream[] = ['log', 'bulk']
 
 interface FileState {
-  /** All that was ever written; `starts` says what of it is there. */
+  /** All bytes ever written. `starts` tells which segments still exist. */
   bytes: Uint8Array
   length: number
   synced: number
-  /** Where the segments begin that are there, the oldest first. */
+  /** Start offsets of the existing segments, oldest first. */
   starts: number[]
-  /** The segment that was deleted last, while a power cut could bring it back: the folder was not synced since. */
+  /** The most recently deleted segment, until the folder is synced. A power cut can bring it back. */
   deleted: number | null
-  /** Segments that begin before this offset are to go. */
+  /** Segments that start before this offset are due for deletion. */
   dropBefore: number
-  /** The mark before the last one: what a power cut may find, since the side file itself is never synced. */
+  /** The previous sync mark, which a power cut may restore, since the mark file is never fsynced. */
   olderMark: Uint8Array | null
   mark: Uint8Array | null
   inFlight: DiskWrite | null
@@ -31,7 +31,7 @@ function emptyFile(): FileState {
   return { ...fresh, bytes: new Uint8Array(4096) }
 }
 
-function put(file: FileState, write: DiskWrite, bytes: Uint8Array): void {
+function writeBytes(file: FileState, write: DiskWrite, bytes: Uint8Array): void {
   const end = write.offset + bytes.length
   if (end > file.bytes.length) {
     const grown = new Uint8Array(Math.max(end, file.bytes.length * 2))
@@ -43,8 +43,8 @@ function put(file: FileState, write: DiskWrite, bytes: Uint8Array): void {
   if (!file.starts.includes(write.segment)) file.starts.push(write.segment)
 }
 
-/** What is behind this offset is gone, with the segments that began there. */
-function cut(file: FileState, length: number): void {
+/** Discards the data after this offset, and the segments that start there. */
+function truncate(file: FileState, length: number): void {
   file.length = length
   file.bytes.fill(0, length)
   file.starts = file.starts.filter((start, i) => i === 0 || start < length)
@@ -52,13 +52,13 @@ function cut(file: FileState, length: number): void {
 
 export class SimDisk {
   readonly #random: Random
-  /** Draws what becomes of a segment whose deletion the power cut. */
-  readonly #drops: Random
+  /** Decides whether a power cut undoes an unsynced deletion. */
+  readonly #dropRandom: Random
   readonly #files: Record<Stream, FileState> = { log: emptyFile(), bulk: emptyFile() }
 
-  constructor(random: Random, drops: Random) {
+  constructor(random: Random, dropRandom: Random) {
     this.#random = random
-    this.#drops = drops
+    this.#dropRandom = dropRandom
   }
 
   length(stream: Stream): number {
@@ -69,7 +69,7 @@ export class SimDisk {
     return this.#files[stream].synced
   }
 
-  /** The write is on its way; nobody may count on any of it yet. */
+  /** Starts a write. None of it is durable yet. */
   begin(write: DiskWrite): void {
     const file = this.#files[write.stream]
     assert(file.inFlight === null, 'one write of a stream in flight')
@@ -78,12 +78,12 @@ export class SimDisk {
     file.inFlight = write
   }
 
-  /** The write in flight is written and synced, and the side file says so. */
+  /** Completes the write in flight: writes it, syncs it and updates the sync mark. */
   complete(stream: Stream): DiskWrite {
     const file = this.#files[stream]
     const write = file.inFlight
     assert(write !== null, 'a completion has its write')
-    put(file, write, write.bytes)
+    writeBytes(file, write, write.bytes)
     file.synced = file.length
     file.olderMark = file.mark
     file.mark = write.mark
@@ -91,14 +91,14 @@ export class SimDisk {
     return write
   }
 
-  /** These segments are to go, step by step. */
+  /** Marks segments for deletion by `dropStep`. */
   drop({ stream, before }: SegmentDrop): void {
     const file = this.#files[stream]
     assert(file.starts.includes(before) && before <= file.synced, 'what is kept begins a segment')
     file.dropBefore = before
   }
 
-  /** Syncs the folder after the deletion before, or deletes the oldest segment. False when nothing is left to do. */
+  /** Syncs the folder after the previous deletion, or deletes the oldest segment. Returns false if no segment is left to delete. */
   dropStep(stream: Stream): boolean {
     const file = this.#files[stream]
     if (file.deleted !== null) file.deleted = null
@@ -106,7 +106,7 @@ export class SimDisk {
     return (file.starts[0] ?? 0) < file.dropBefore
   }
 
-  /** SIGKILL: written bytes survive; the write in flight reached the page cache whole, in part, or not at all. */
+  /** Simulates SIGKILL: written bytes survive, and the write in flight reaches the page cache fully, partly or not at all. */
   kill(): void {
     for (const stream of STREAMS) {
       const file = this.#files[stream]
@@ -114,39 +114,39 @@ export class SimDisk {
       file.inFlight = null
       file.dropBefore = 0
       if (write === null) continue
-      const luck = this.#random.next()
-      const kept = luck < 0.5 ? write.bytes.length : luck < 0.75 ? 0 : this.#random.between(0, write.bytes.length)
-      put(file, write, write.bytes.subarray(0, kept))
+      const roll = this.#random.next()
+      const keptLength = roll < 0.5 ? write.bytes.length : roll < 0.75 ? 0 : this.#random.between(0, write.bytes.length)
+      writeBytes(file, write, write.bytes.subarray(0, keptLength))
     }
   }
 
-  /** Loses what was not synced, but for a random length of it, which may end inside a record or hold garbage. Returns bytes lost. */
+  /** Keeps only a random prefix of the unsynced data, which may end inside a record or be corrupt. Returns the number of bytes lost. */
   powerCut(): number {
     this.kill()
     let lost = 0
     for (const stream of STREAMS) {
       const file = this.#files[stream]
-      const luck = this.#random.next()
-      const kept = luck < 0.4 ? file.synced : luck < 0.6 ? file.length : this.#random.between(file.synced, file.length)
-      lost += file.length - kept
-      cut(file, kept)
-      if (kept > file.synced && this.#random.chance(0.3)) {
-        const at = this.#random.between(file.synced, kept - 1)
+      const roll = this.#random.next()
+      const keptLength = roll < 0.4 ? file.synced : roll < 0.6 ? file.length : this.#random.between(file.synced, file.length)
+      lost += file.length - keptLength
+      truncate(file, keptLength)
+      if (keptLength > file.synced && this.#random.chance(0.3)) {
+        const at = this.#random.between(file.synced, keptLength - 1)
         file.bytes[at] = (file.bytes[at] ?? 0) ^ this.#random.between(1, 255)
       }
       if (this.#random.chance(0.1)) file.mark = file.olderMark
-      if (file.deleted !== null && this.#drops.chance(0.5)) file.starts.unshift(file.deleted)
+      if (file.deleted !== null && this.#dropRandom.chance(0.5)) file.starts.unshift(file.deleted)
       file.deleted = null
     }
     return lost
   }
 
-  /** The disk is gone: a new, empty one. */
+  /** Replaces the disk with an empty one. */
   wipe(): void {
     for (const stream of STREAMS) this.#files[stream] = emptyFile()
   }
 
-  /** What a starting host finds. */
+  /** Returns the streams as a starting node would read them. */
   read(): Record<Stream, StoredStream> {
     const view = (stream: Stream): StoredStream => {
       const { starts, bytes, length, mark } = this.#files[stream]
@@ -156,13 +156,13 @@ export class SimDisk {
     return { log: view('log'), bulk: view('bulk') }
   }
 
-  /** Recovery cuts a torn tail, syncs what it keeps and marks it: a node may answer for recovered records at once. */
-  recovered(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
+  /** Truncates the torn tail, then syncs and marks the rest, so that the node may rely on recovered records at once. */
+  finishRecovery(keep: Readonly<Record<Stream, number>>, marks: Readonly<Record<Stream, Uint8Array>>): void {
     for (const stream of STREAMS) {
       const file = this.#files[stream]
       assert(keep[stream] <= file.length, 'recovery keeps no more than there is')
       assert(keep[stream] >= file.synced, 'recovery keeps everything that was synced')
-      cut(file, keep[stream])
+      truncate(file, keep[stream])
       file.synced = file.length
       file.deleted = null
       file.olderMark = file.mark

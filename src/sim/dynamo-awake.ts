@@ -1,29 +1,31 @@
-/** How long a node has been awake since something happened elsewhere: while it sleeps it can neither hear of that nor be late. */
+/**
+ * Measures how long each node has been running since an event elsewhere. Time spent paused is excluded, because a paused node cannot react.
+ */
 import type { EndpointId } from '../machine/contract.ts'
 import { SECOND } from '../machine/time.ts'
 
-/** A node that is awake takes a turn at least twice as often. */
-const LONGEST_PAUSE_US = SECOND
+/** A running node steps at least twice per this interval, so a longer gap is a pause. */
+const MAX_STEP_GAP_US = SECOND
 
-export class Awake {
-  readonly #clocks = new Map<EndpointId, { readonly nowUs: number; readonly awakeUs: number }>()
-  /** By what happened: how long each node had been awake then. */
+export class RunningTimeTracker {
+  readonly #clocks = new Map<EndpointId, { readonly nowUs: number; readonly runningUs: number }>()
+  /** Each node's running time at the moment of each marked event. */
   readonly #marks = new Map<string, ReadonlyMap<EndpointId, number>>()
 
-  /** `nowUs`: by the node's own clock. */
+  /** `nowUs` is on the node's own clock. */
   stepped(node: EndpointId, nowUs: number): void {
-    const { nowUs: before, awakeUs } = this.#clocks.get(node) ?? { nowUs, awakeUs: 0 }
-    this.#clocks.set(node, { nowUs, awakeUs: awakeUs + Math.min(LONGEST_PAUSE_US, Math.max(0, nowUs - before)) })
+    const { nowUs: before, runningUs } = this.#clocks.get(node) ?? { nowUs, runningUs: 0 }
+    this.#clocks.set(node, { nowUs, runningUs: runningUs + Math.min(MAX_STEP_GAP_US, Math.max(0, nowUs - before)) })
   }
 
-  /** It happens now. */
-  mark(what: string): void {
-    this.#marks.set(what, new Map([...this.#clocks].map(([node, { awakeUs }]) => [node, awakeUs])))
+  /** Records that the event happens now. */
+  mark(event: string): void {
+    this.#marks.set(event, new Map([...this.#clocks].map(([node, { runningUs }]) => [node, runningUs])))
   }
 
-  /** Infinite: it never happened. */
-  since(what: string, node: EndpointId): number {
-    const mark = this.#marks.get(what)
-    return mark === undefined ? Number.POSITIVE_INFINITY : (this.#clocks.get(node)?.awakeUs ?? 0) - (mark.get(node) ?? 0)
+  /** Returns the node's running time since the event, or infinity if the event never happened. */
+  since(event: string, node: EndpointId): number {
+    const mark = this.#marks.get(event)
+    return mark === undefined ? Number.POSITIVE_INFINITY : (this.#clocks.get(node)?.runningUs ?? 0) - (mark.get(node) ?? 0)
   }
 }

@@ -1,14 +1,14 @@
-/** What the disks of all nodes together still have of a write, and which writes went with the disks and buffers that faults took. */
-import type { Graph } from './dynamo-graph.ts'
-import { opsOf, type Records } from './dynamo-records.ts'
+/** Tracks which writes are still on some node's disk, and which were legitimately lost with disks or write buffers. */
+import type { CausalityGraph } from './dynamo-graph.ts'
+import { type NodeDiskModel, writeIdsOf } from './dynamo-records.ts'
 
-export class Disks {
-  readonly #nodes: readonly Records[]
-  readonly #graph: Graph
+export class ClusterDisks {
+  readonly #nodes: readonly NodeDiskModel[]
+  readonly #graph: CausalityGraph
   readonly #excused = new Set<string>()
-  readonly #homeless = new Set<string>()
+  readonly #lostByReplicas = new Set<string>()
 
-  constructor(nodes: readonly Records[], graph: Graph) {
+  constructor(nodes: readonly NodeDiskModel[], graph: CausalityGraph) {
     this.#nodes = nodes
     this.#graph = graph
   }
@@ -17,41 +17,41 @@ export class Disks {
     return this.#excused.size
   }
 
-  /** Whether losing this write is what the mode allows: it, or something that replaced it, went with every disk that had it. */
+  /** Whether the loss of this write is allowed, because faults destroyed every disk that held it or a write that superseded it. */
   isExcused(op: string): boolean {
     return this.#graph.covers(this.#excused, op)
   }
 
-  /** Whether every own copy of the write, or of what replaced it, went with its disk: a stand-in may have it still. */
-  wasHomeless(op: string): boolean {
-    return this.#graph.covers(this.#homeless, op)
+  /** Whether faults destroyed every non-hint copy of the write or of its successor. A fallback node may still hold a hint. */
+  wasLostByReplicas(op: string): boolean {
+    return this.#graph.covers(this.#lostByReplicas, op)
   }
 
   /**
-   * Whether any later life of the node would find the write, or what replaced it: a power cut may take what is not synced, or leave it.
-   * `unknown`: a client that still waits may have replaced it.
+   * Whether the node would recover the write or a successor, whether or not its unsynced records survive. Returns `unknown` if a pending
+   * write may have superseded it.
    */
-  holds({ synced, written }: Records, key: string, op: string): 'covered' | 'uncovered' | 'unknown' {
-    const now = this.#graph.coverage(synced.of(key).flatMap(opsOf), op)
-    const soon = this.#graph.coverage(written.of(key).flatMap(opsOf), op)
-    if (now === 'uncovered' || soon === 'uncovered') return 'uncovered'
-    return now === 'unknown' || soon === 'unknown' ? 'unknown' : 'covered'
+  coverageOn({ synced, written }: NodeDiskModel, key: string, op: string): 'covered' | 'uncovered' | 'unknown' {
+    const inSynced = this.#graph.coverage(synced.copiesOf(key).flatMap(writeIdsOf), op)
+    const inWritten = this.#graph.coverage(written.copiesOf(key).flatMap(writeIdsOf), op)
+    if (inSynced === 'uncovered' || inWritten === 'uncovered') return 'uncovered'
+    return inSynced === 'unknown' || inWritten === 'unknown' ? 'unknown' : 'covered'
   }
 
-  someHolds(key: string, op: string): boolean {
-    return this.#nodes.some((node) => this.holds(node, key, op) !== 'uncovered')
+  isOnSomeDisk(key: string, op: string): boolean {
+    return this.#nodes.some((node) => this.coverageOn(node, key, op) !== 'uncovered')
   }
 
-  /** A fault just took a disk or a buffer: those of these writes that are on no other are nobody's fault. */
-  excuseWhatNoneHas(ops: Iterable<readonly [key: string, op: string]>): void {
+  /** After a fault destroys a disk or a write buffer, excuses those of the given writes that no other disk holds. */
+  excuseIfOnNoDisk(ops: Iterable<readonly [key: string, op: string]>): void {
     for (const [key, op] of ops) {
-      if (!this.#nodes.some((node) => this.holds(node, key, op) === 'covered')) this.#excused.add(op)
-      if (!this.#nodes.some((node) => this.#keeps(node, key, op))) this.#homeless.add(op)
+      if (!this.#nodes.some((node) => this.coverageOn(node, key, op) === 'covered')) this.#excused.add(op)
+      if (!this.#nodes.some((node) => this.#hasOwnCopy(node, key, op))) this.#lostByReplicas.add(op)
     }
   }
 
-  #keeps({ synced }: Records, key: string, op: string): boolean {
+  #hasOwnCopy({ synced }: NodeDiskModel, key: string, op: string): boolean {
     const copy = synced.copies.get(key)
-    return copy !== undefined && this.#graph.covers(opsOf(copy), op)
+    return copy !== undefined && this.#graph.covers(writeIdsOf(copy), op)
   }
 }

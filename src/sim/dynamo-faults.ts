@@ -1,31 +1,39 @@
-/** Scripted faults for Dynamo: procedures that the random mix and its few busy keys hardly ever reach. */
+/** Scripted faults for Dynamo. They trigger procedures that random faults on a few hot keys rarely reach. */
 import type { EndpointId } from '../machine/contract.ts'
-import { seeded } from '../machine/random.ts'
+import { seededRandom } from '../machine/random.ts'
 import { MS, SECOND } from '../machine/time.ts'
 import { situations } from '../modes/dynamo/situations.ts'
-import { statusOf } from '../modes/dynamo/status.ts'
+import { asDynamoStatus } from '../modes/dynamo/status.ts'
 import type { DynamoScenario } from './dynamo-scenario.ts'
-import { ADMIN, type FaultScript, type ScriptedFault } from './scripted-fault.ts'
+import { ADMIN_CLIENT, type FaultScript, type ScriptedFault } from './scripted-fault.ts'
 
 const DELETER: EndpointId = 'c70'
-/** Each costs reads and writes at the end of the run. */
+/** Each cold key adds reads and writes to the end of the run. */
 const MAX_COLD_KEYS = 3
 
 export interface DynamoFaults {
   readonly scripts: readonly ScriptedFault[]
-  /** Whether one of them changes the ring's members. */
+  /** Whether any of the scripts changes the ring's membership. */
   readonly changesMembers: boolean
 }
 
-export function drawDynamoFaults({ seed, aimedShare, nodes, spares, settings, fewestMembers, wipes }: DynamoScenario): DynamoFaults {
+export function drawDynamoFaults({
+  seed,
+  aimedShare,
+  nodes,
+  spares,
+  settings,
+  minMembers: fewestMembers,
+  wipes,
+}: DynamoScenario): DynamoFaults {
   if (aimedShare === 0) return { scripts: [], changesMembers: false }
-  const random = seeded(`${seed}/dynamo-faults`)
-  // The random mix counts the members itself, so a script changes them only where the mix does not.
+  const random = seededRandom(`${seed}/dynamo-faults`)
+  // The nemesis keeps its own member count, so scripts change the membership only in runs in which the nemesis does not.
   const mayLeave = spares.length === 0 && nodes.length > Math.max(2, Number(settings.n), fewestMembers) && settings.founders === 'together'
   const changesMembers = mayLeave && random.chance(0.5)
   const mayLoseAll = wipes !== 0 && spares.length === 0 && !changesMembers && Number(settings.n) > 1 && settings.founders === 'together'
   const scripts = [
-    changesMembers && standInLeaves(),
+    changesMembers && fallbackLeaves(),
     random.chance(0.6) && coldDelete(),
     random.chance(0.4) && syncPeerRestarts,
     mayLoseAll && random.chance(0.4) && allDisksLost(),
@@ -33,7 +41,7 @@ export function drawDynamoFaults({ seed, aimedShare, nodes, spares, settings, fe
   return { scripts: scripts.filter((script) => script !== false), changesMembers }
 }
 
-function isolate({ arena, after }: FaultScript, node: EndpointId, forUs: number): void {
+function isolate({ injector: arena, after }: FaultScript, node: EndpointId, forUs: number): void {
   const links = arena.nodes.flatMap(({ id }) => (id === node ? [] : [[id, node] as const, [node, id] as const]))
   for (const [from, to] of links) arena.network.cut(from, to)
   after(forUs, () => {
@@ -41,30 +49,30 @@ function isolate({ arena, after }: FaultScript, node: EndpointId, forUs: number)
   })
 }
 
-/** A stand-in leaves the ring while the home of its hint stays away, so another node has to adopt the hint. Once a run. */
-function standInLeaves(): ScriptedFault {
-  let isPlayed = false
+/** Once per run, a fallback node leaves while the replica of its hint is isolated, so that another node has to adopt the hint. */
+function fallbackLeaves(): ScriptedFault {
+  let hasRun = false
   return {
     on: situations.hintStored,
     play: (script) => {
-      const standIn = script.arena.nodes.find(({ id }) => id === script.trigger)
-      const [home] = Object.keys(statusOf(standIn?.inspect({ what: 'status' }))?.hints ?? {})
-      if (isPlayed || standIn === undefined || home === undefined) return null
-      isPlayed = script.ask(ADMIN, { f: 'leave', key: standIn.id, value: null }, 3 * SECOND)
-      if (!isPlayed) return null
-      isolate(script, home, script.random.between(1_500, 3_000) * MS)
-      return `${standIn.id} leaves with a hint for ${home}, which is cut off`
+      const fallback = script.injector.nodes.find(({ id }) => id === script.trigger)
+      const [replica] = Object.keys(asDynamoStatus(fallback?.inspect({ what: 'status' }))?.hints ?? {})
+      if (hasRun || fallback === undefined || replica === undefined) return null
+      hasRun = script.ask(ADMIN_CLIENT, { f: 'leave', key: fallback.id, value: null }, 3 * SECOND)
+      if (!hasRun) return null
+      isolate(script, replica, script.random.between(1_500, 3_000) * MS)
+      return `${fallback.id} leaves with a hint for ${replica}, which is cut off`
     },
   }
 }
 
-/** A new key is written, deleted while a node is away, and then left alone: its tombstone gets old enough to be reaped. */
+/** Writes a new key, deletes it while a node is isolated, and never touches it again, so that its tombstone can be purged. */
 function coldDelete(): ScriptedFault {
   let keys = 0
   return {
     weight: 4,
     play: (script) => {
-      const { arena, random, ask, after } = script
+      const { injector: arena, random, ask, after } = script
       const key = `cold${keys + 1}`
       if (keys >= MAX_COLD_KEYS || !ask(DELETER, { f: 'put', key, value: `${key} before its delete` }, 300 * MS)) return null
       keys++
@@ -78,14 +86,14 @@ function coldDelete(): ScriptedFault {
   }
 }
 
-/** All nodes lose their disks, so that no source of a partition is whole. Once a run. */
+/** Once per run, all nodes lose their disks, so that no partition has a complete source. */
 function allDisksLost(): ScriptedFault {
-  let isPlayed = false
+  let hasRun = false
   return {
     weight: 2,
-    play: ({ arena, random, after }) => {
-      if (isPlayed) return null
-      isPlayed = true
+    play: ({ injector: arena, random, after }) => {
+      if (hasRun) return null
+      hasRun = true
       for (const node of arena.nodes) {
         if (node.state !== 'down') arena.crash(node, false)
         arena.wipe(node)
@@ -96,11 +104,11 @@ function allDisksLost(): ScriptedFault {
   }
 }
 
-/** All other nodes restart in the middle of a sync session, so quickly that the session does not time out. */
+/** Restarts all other nodes during a sync session, so quickly that the session does not time out. */
 const syncPeerRestarts: ScriptedFault = {
   on: situations.syncExchange,
   chance: 0.1,
-  play: ({ arena, trigger }) => {
+  play: ({ injector: arena, trigger }) => {
     const others = arena.nodes.filter(({ id, state }) => id !== trigger && state === 'up')
     for (const node of others) {
       arena.crash(node, true)

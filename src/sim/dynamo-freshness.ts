@@ -1,61 +1,63 @@
 /**
- * What R + W > N promises where only homes count: a read sees every write that was acknowledged before it began, or what replaced that. The
- * oracle graph says what replaced what. Sloppy operations promise it to nobody.
+ * Checks the guarantee of strict quorums with R + W > N: a read returns every write acknowledged before it began, or a write that
+ * superseded it. Sloppy operations have no such guarantee.
  */
 import type { DynamoOptions } from '../modes/dynamo/settings.ts'
-import type { Graph } from './dynamo-graph.ts'
+import type { CausalityGraph } from './dynamo-graph.ts'
 import { Violation } from './monitor.ts'
-import type { Ask } from './trial.ts'
+import type { ClientRequest } from './trial.ts'
 
-/** What the faults of the run allow to be missed. */
-interface Pardons {
+/** The writes that a read may miss because of the run's faults. */
+interface AllowedLosses {
   isExcused(op: string): boolean
-  wasReaped(op: string): boolean
-  /** No home has it on its disk any more: more disks were lost than the write was acknowledged by. */
-  wasHomeless(op: string): boolean
+  wasPurged(op: string): boolean
+  /** Whether no replica has the write any more, because all disks that acknowledged it were lost. */
+  wasLostByReplicas(op: string): boolean
 }
 
-interface Acknowledged {
+interface AcknowledgedWrite {
   readonly op: string
   readonly w: number
 }
 
-export class Freshness {
+export class StrictReadChecker {
   readonly #options: DynamoOptions
-  readonly #graph: Graph
-  readonly #pardons: Pardons
-  /** By key, in the order in which their clients heard of it. */
-  readonly #writes = new Map<string, Acknowledged[]>()
-  /** Strict reads that had to see something. */
-  judged = 0
+  readonly #graph: CausalityGraph
+  readonly #allowed: AllowedLosses
+  /** The acknowledged strict writes of each key, in the order of acknowledgement. */
+  readonly #writes = new Map<string, AcknowledgedWrite[]>()
+  /** Number of strict reads that were required to see at least one write. */
+  checkedReads = 0
 
-  constructor(options: DynamoOptions, graph: Graph, pardons: Pardons) {
+  constructor(options: DynamoOptions, graph: CausalityGraph, allowed: AllowedLosses) {
     this.#options = options
     this.#graph = graph
-    this.#pardons = pardons
+    this.#allowed = allowed
   }
 
-  /** How many writes of the key a read that begins now must see. */
-  before(key: string): number {
+  /** Returns the number of writes that a read of the key must see if it starts now. */
+  countAcknowledged(key: string): number {
     return this.#writes.get(key)?.length ?? 0
   }
 
-  acknowledged(op: string, { key, options }: Ask): void {
+  recordWrite(op: string, { key, options }: ClientRequest): void {
     if (!this.#isStrict(options)) return
     const writes = this.#writes.get(key) ?? []
     this.#writes.set(key, writes)
     writes.push({ op, w: Number(options?.w ?? this.#options.w) })
   }
 
-  /** Throws Violation. `before`: as it was when the read began; `seen`: the writes that it showed. */
-  read({ key, options }: Ask, before: number, seen: readonly string[]): void {
+  /**
+   * Throws Violation for a stale read. `before` is `countAcknowledged` at the start of the read, and `seen` the ids of the writes returned.
+   */
+  checkRead({ key, options }: ClientRequest, before: number, seen: readonly string[]): void {
     if (!this.#isStrict(options)) return
     const r = Number(options?.r ?? this.#options.r)
-    const promised = (this.#writes.get(key) ?? []).slice(0, before).filter(({ w }) => r + w > this.#options.n)
-    if (promised.length > 0) this.judged++
-    for (const { op, w } of promised) {
+    const required = (this.#writes.get(key) ?? []).slice(0, before).filter(({ w }) => r + w > this.#options.n)
+    if (required.length > 0) this.checkedReads++
+    for (const { op, w } of required) {
       if (this.#graph.coverage(seen, op) !== 'uncovered') continue
-      if (this.#pardons.isExcused(op) || this.#pardons.wasReaped(op) || this.#pardons.wasHomeless(op)) continue
+      if (this.#allowed.isExcused(op) || this.#allowed.wasPurged(op) || this.#allowed.wasLostByReplicas(op)) continue
       const shown = seen.join(' ') || 'nothing'
       throw new Violation(
         'strict reads are fresh',
@@ -64,7 +66,7 @@ export class Freshness {
     }
   }
 
-  #isStrict(options: Ask['options']): boolean {
+  #isStrict(options: ClientRequest['options']): boolean {
     return (options?.quorum ?? this.#options.quorum) === 'strict'
   }
 }

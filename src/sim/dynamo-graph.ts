@@ -1,25 +1,25 @@
 /**
- * Which write replaced which, from what clients were told (`lineage`), never from a clock. A write is named by its client; an edge
- * runs from a write to each version that its context held. Judged against this graph, the store's clocks have no say.
+ * The oracle's graph of which write superseded which. An edge leads from a write to each write in its context. It is built from the
+ * clients' results (`lineage`), so it is independent of the clocks under test.
  */
 
 export interface GraphWrite {
   readonly op: string
   readonly key: string
-  /** Null deletes; undefined: only its client knows. */
+  /** The value written: null for a delete, undefined if only the client knows it. */
   readonly value: string | null | undefined
-  /** Null while its client still waits. `info`: it may have happened or may yet. */
+  /** The write's outcome. With `info`, it may have taken effect or may still do so. */
   readonly outcome: 'ok' | 'info' | 'fail'
-  /** The writes whose versions its context held. */
+  /** The ids of the writes in this write's context. */
   readonly over: readonly string[]
 }
 
-export class Graph {
+export class CausalityGraph {
   readonly #writes = new Map<string, GraphWrite>()
-  /** A write to all that it replaced, once that is known for certain. */
-  readonly #closed = new Map<string, ReadonlySet<string>>()
+  /** The transitive ancestors of each write, cached once all of them are known. */
+  readonly #ancestorCache = new Map<string, ReadonlySet<string>>()
   readonly #byKey = new Map<string, GraphWrite[]>()
-  /** Per key: acknowledged writes that no other acknowledged write is known to have replaced. */
+  /** The acknowledged writes of each key that no other acknowledged write is known to supersede. */
   readonly #frontiers = new Map<string, readonly GraphWrite[]>()
 
   add(write: GraphWrite): void {
@@ -27,12 +27,12 @@ export class Graph {
     const ofKey = this.#byKey.get(write.key) ?? []
     this.#byKey.set(write.key, ofKey)
     ofKey.push(write)
-    // Settled now, or nobody would settle those above it.
+    // Cache the ancestors now, because the cache entries of later writes build on this one.
     this.#ancestors(write.op)
-    const tops = [...this.frontier(write.key), ...(write.outcome === 'ok' ? [write] : [])]
+    const candidates = [...this.frontier(write.key), ...(write.outcome === 'ok' ? [write] : [])]
     this.#frontiers.set(
       write.key,
-      tops.filter(({ op }) => !tops.some((other) => this.replaced(op, other.op))),
+      candidates.filter(({ op }) => !candidates.some((other) => this.isSupersededBy(op, other.op))),
     )
   }
 
@@ -44,70 +44,70 @@ export class Graph {
     return [...this.#byKey.keys()]
   }
 
-  of(key: string): readonly GraphWrite[] {
+  writesOf(key: string): readonly GraphWrite[] {
     return this.#byKey.get(key) ?? []
   }
 
-  /** Whether `young` replaced `old`, directly or through others; a write does not replace itself. */
-  replaced(old: string, young: string): boolean {
-    return old !== young && this.#walk([young], old) === 'covered'
+  /** Whether `newer` superseded `older`, directly or transitively. A write does not supersede itself. */
+  isSupersededBy(older: string, newer: string): boolean {
+    return older !== newer && this.#walk([newer], older) === 'covered'
   }
 
-  /** Whether `young` replaced `old` itself: it was in its context. */
-  replacedItself(old: string, young: string): boolean {
-    return this.#writes.get(young)?.over.includes(old) ?? false
+  /** Whether `older` was in the context of `newer`. */
+  isDirectlySupersededBy(older: string, newer: string): boolean {
+    return this.#writes.get(newer)?.over.includes(older) ?? false
   }
 
-  /** Whether one of these writes is `old`, or replaced it. */
-  covers(ops: Iterable<string>, old: string): boolean {
-    return this.#walk(ops, old) === 'covered'
+  /** Whether one of `ops` is `older` or superseded it. */
+  covers(ops: Iterable<string>, older: string): boolean {
+    return this.#walk(ops, older) === 'covered'
   }
 
-  /** The same, but for `unknown`: a client that still waits may have done it. */
-  coverage(ops: Iterable<string>, old: string): 'covered' | 'uncovered' | 'unknown' {
-    return this.#walk(ops, old)
+  /** Like `covers`, but returns `unknown` if the answer depends on a write that is still pending. */
+  coverage(ops: Iterable<string>, older: string): 'covered' | 'uncovered' | 'unknown' {
+    return this.#walk(ops, older)
   }
 
-  #walk(ops: Iterable<string>, old: string): 'covered' | 'uncovered' | 'unknown' {
-    const met = new Set<string>(ops)
-    if (met.has(old)) return 'covered'
-    const open = [...met]
+  #walk(ops: Iterable<string>, older: string): 'covered' | 'uncovered' | 'unknown' {
+    const visited = new Set<string>(ops)
+    if (visited.has(older)) return 'covered'
+    const stack = [...visited]
     let unknown = false
-    for (let op = open.pop(); op !== undefined; op = open.pop()) {
+    for (let op = stack.pop(); op !== undefined; op = stack.pop()) {
       const all = this.#ancestors(op)
-      if (all?.has(old) === true) return 'covered'
+      if (all?.has(older) === true) return 'covered'
       if (all !== null) continue
       const write = this.#writes.get(op)
       if (write === undefined) unknown = true
-      for (const under of write?.over ?? []) {
-        if (under === old) return 'covered'
-        if (!met.has(under)) {
-          met.add(under)
-          open.push(under)
+      for (const parent of write?.over ?? []) {
+        if (parent === older) return 'covered'
+        if (!visited.has(parent)) {
+          visited.add(parent)
+          stack.push(parent)
         }
       }
     }
     return unknown ? 'unknown' : 'uncovered'
   }
 
-  /** All that the write replaced, if every write among them is known. */
+  /** Returns all writes that `op` superseded, or null if some of them are not known yet. */
   #ancestors(op: string): ReadonlySet<string> | null {
-    const known = this.#closed.get(op)
-    if (known !== undefined) return known
+    const cached = this.#ancestorCache.get(op)
+    if (cached !== undefined) return cached
     const write = this.#writes.get(op)
     if (write === undefined) return null
     const all = new Set<string>(write.over)
-    for (const under of write.over) {
-      const below = this.#closed.get(under)
-      // Only what its neighbours settled: a chain is settled from its old end, as its clients are answered.
-      if (below === undefined) return null
-      for (const one of below) all.add(one)
+    for (const parent of write.over) {
+      const parentAncestors = this.#ancestorCache.get(parent)
+      // Use only the parents' cached results, without recursion. Chains are cached from their oldest write as the results arrive.
+      if (parentAncestors === undefined) return null
+      for (const ancestor of parentAncestors) all.add(ancestor)
     }
-    this.#closed.set(op, all)
+    this.#ancestorCache.set(op, all)
     return all
   }
 
-  /** What must be somewhere: acknowledged writes but for those that acknowledged ones replaced. */
+  /** Returns the writes that must survive: the acknowledged ones that no acknowledged write superseded. */
   frontier(key: string): readonly GraphWrite[] {
     return this.#frontiers.get(key) ?? []
   }

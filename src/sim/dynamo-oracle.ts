@@ -1,22 +1,22 @@
-/** What a client that nobody met before reads once all is over, judged by the graph: exactly the versions that nothing replaced. */
-import type { Graph } from './dynamo-graph.ts'
+/** Checks reads against the causality graph. At the end of a run, a new client must read exactly the versions that nothing superseded. */
+import type { CausalityGraph } from './dynamo-graph.ts'
 import { Violation } from './monitor.ts'
 
-/** What the run's faults allow to be otherwise. */
-export interface Pardons {
+/** The anomalies that the run's faults and retries explain. */
+export interface AllowedAnomalies {
   isExcused(op: string): boolean
-  wasReaped(op: string): boolean
-  hasTwins(op: string): boolean
+  wasPurged(op: string): boolean
+  hasDuplicates(op: string): boolean
 }
 
-/** How strict a way to tell versions apart can be: whether it may lose writes, and whether it may show what was replaced. */
-export interface Strictness {
+/** The guarantees of a versioning scheme: whether it never loses a write, and whether it never returns a superseded one. */
+export interface VersioningGuarantees {
   readonly losesNothing: boolean
   readonly noFalseSiblings: boolean
 }
 
-/** Throws Violation: a read showed what nobody wrote, or what certainly was not written. `values`: what it showed; null if it does not say. */
-export function noPhantom(graph: Graph, key: string, seen: readonly string[], values: readonly string[] | null): void {
+/** Throws Violation if a read returned a refused write, a write of another key, or a wrong value. `values` is null if they are unknown. */
+export function checkNoPhantom(graph: CausalityGraph, key: string, seen: readonly string[], values: readonly string[] | null): void {
   for (const op of seen) {
     const write = graph.get(op)
     if (write?.outcome === 'fail') throw new Violation('phantom', `a get of ${key} showed ${op}, which was refused for certain`)
@@ -27,29 +27,37 @@ export function noPhantom(graph: Graph, key: string, seen: readonly string[], va
   }
 }
 
-/** Throws Violation for the first write that is lost, shown although replaced, or back from the dead. */
-export function judgeFinal(graph: Graph, key: string, seen: readonly string[], pardons: Pardons, strictness: Strictness): void {
+/** Throws Violation for the first write that is lost, returned although superseded, or resurrected after a delete. */
+export function checkFinalRead(
+  graph: CausalityGraph,
+  key: string,
+  seen: readonly string[],
+  allowed: AllowedAnomalies,
+  guarantees: VersioningGuarantees,
+): void {
   for (const op of seen)
     if (graph.get(op) === undefined) throw new Violation('phantom', `the last get of ${key} shows ${op}, which nobody wrote`)
-  if (strictness.losesNothing) {
+  if (guarantees.losesNothing) {
     for (const { op } of graph.frontier(key)) {
-      if (graph.covers(seen, op) || pardons.isExcused(op) || pardons.wasReaped(op)) continue
-      throw new Violation('no acknowledged write lost', `the last get of ${key} shows ${list(seen)}: ${op} is lost`)
+      if (graph.covers(seen, op) || allowed.isExcused(op) || allowed.wasPurged(op)) continue
+      throw new Violation('no acknowledged write lost', `the last get of ${key} shows ${formatWrites(seen)}: ${op} is lost`)
     }
   }
-  if (!strictness.noFalseSiblings) return
-  for (const old of seen) {
-    if (pardons.hasTwins(old)) continue
-    const young = graph.of(key).filter(({ op, outcome }) => (outcome === 'ok' || seen.includes(op)) && graph.replaced(old, op))
-    const by = young.find(({ op }) => !pardons.isExcused(op))
-    if (by === undefined) continue
-    const deleted = young.find(({ value }) => value === null)
+  if (!guarantees.noFalseSiblings) return
+  for (const older of seen) {
+    if (allowed.hasDuplicates(older)) continue
+    const successors = graph
+      .writesOf(key)
+      .filter(({ op, outcome }) => (outcome === 'ok' || seen.includes(op)) && graph.isSupersededBy(older, op))
+    const successor = successors.find(({ op }) => !allowed.isExcused(op))
+    if (successor === undefined) continue
+    const deleted = successors.find(({ value }) => value === null)
     if (deleted !== undefined)
-      throw new Violation('no deleted value returns', `the last get of ${key} shows ${list(seen)}: ${deleted.op} deleted ${old}`)
-    throw new Violation('no false sibling', `the last get of ${key} shows ${list(seen)}: ${by.op} replaced ${old}`)
+      throw new Violation('no deleted value returns', `the last get of ${key} shows ${formatWrites(seen)}: ${deleted.op} deleted ${older}`)
+    throw new Violation('no false sibling', `the last get of ${key} shows ${formatWrites(seen)}: ${successor.op} replaced ${older}`)
   }
 }
 
-function list(ops: readonly string[]): string {
+function formatWrites(ops: readonly string[]): string {
   return ops.length === 0 ? 'nothing' : ops.join(' ')
 }

@@ -1,88 +1,91 @@
-/** What a Dynamo node handed to its disk, and what of that is synced: its copies and hints as any later life of it will find them. */
+/**
+ * The invariant checker's model of one Dynamo node's disk: the records written, those synced, and the state that a restart would recover.
+ */
 import { decode } from '../machine/codec.ts'
 import type { EndpointId, Stream } from '../machine/contract.ts'
-import type { StoredRecord } from '../modes/dynamo/house.ts'
-import { readChanges } from '../modes/dynamo/map-history.ts'
-import type { Change } from '../modes/dynamo/ring/ring.ts'
-import type { Copy, Version } from '../modes/dynamo/versions.ts'
-import { Shelf } from './dynamo-shelf.ts'
+import type { DynamoRecord } from '../modes/dynamo/house.ts'
+import { parseMembershipChanges } from '../modes/dynamo/map-history.ts'
+import type { RingChange } from '../modes/dynamo/ring/ring.ts'
+import type { KeyCopy, ValueVersion } from '../modes/dynamo/versions.ts'
+import { RecoveredState } from './dynamo-shelf.ts'
 import { Violation } from './monitor.ts'
-import { RecordCount } from './record-count.ts'
+import { WalRecordCount } from './record-count.ts'
 
-interface Written {
+interface PositionedRecord {
   readonly position: number
-  readonly record: StoredRecord
+  readonly record: DynamoRecord
 }
 
-export class Records {
+export class NodeDiskModel {
   readonly node: EndpointId
-  /** Everything it wrote, synced or not: what the node itself goes by. */
-  readonly written = new Shelf()
-  /** What is synced: what a power cut leaves at least. */
-  readonly synced = new Shelf()
-  /** What its newest map says; null if it never wrote one. */
-  history: readonly Change[] | null = null
-  /** When it last lost its disk, in the monitor's eras; 0: never. */
+  /** The state after all written records, synced or not. This is the running node's state. */
+  readonly written = new RecoveredState()
+  /** The state after the synced records. At least this much survives a power loss. */
+  readonly synced = new RecoveredState()
+  /** The history in the newest membership record, or null if there is none. */
+  history: readonly RingChange[] | null = null
+  /** The checker's era at the last disk loss, or 0 if there was none. */
   wipedEra = 0
-  readonly #counts: Readonly<Record<Stream, RecordCount>>
-  readonly #pending: Record<Stream, Written[]> = { log: [], bulk: [] }
-  /** Synced, and not said to be needed no more. */
-  readonly #kept: Record<Stream, Written[]> = { log: [], bulk: [] }
+  readonly #counts: Readonly<Record<Stream, WalRecordCount>>
+  readonly #pending: Record<Stream, PositionedRecord[]> = { log: [], bulk: [] }
+  /** The synced records that have not been compacted away. */
+  readonly #retained: Record<Stream, PositionedRecord[]> = { log: [], bulk: [] }
 
   constructor(node: EndpointId) {
     this.node = node
-    this.#counts = { log: new RecordCount(node, 'log'), bulk: new RecordCount(node, 'bulk') }
+    this.#counts = { log: new WalRecordCount(node, 'log'), bulk: new WalRecordCount(node, 'bulk') }
   }
 
-  /** A life begins with these. Throws Violation when something synced is missing. */
+  /** Resets the model to the records that a new incarnation recovered. Throws Violation if a synced record is missing. */
   start(stream: Stream, stored: readonly Uint8Array[], lostDisk: boolean): void {
-    this.#counts[stream].found(stored.length, lostDisk)
+    this.#counts[stream].checkRecovered(stored.length, lostDisk)
     this.written.clear(stream)
     this.synced.clear(stream)
-    this.#kept[stream] = stored.map((bytes, i) => ({ position: i + 1, record: readRecord(bytes) }))
-    for (const { record } of this.#kept[stream]) {
-      this.#map(record)
+    this.#retained[stream] = stored.map((bytes, i) => ({ position: i + 1, record: decodeTrustedRecord(bytes) }))
+    for (const { record } of this.#retained[stream]) {
+      this.#trackHistory(record)
       this.written.apply(record)
       this.synced.apply(record)
     }
     this.#pending[stream] = []
   }
 
-  write(stream: Stream, record: StoredRecord): void {
+  write(stream: Stream, record: DynamoRecord): void {
     this.#pending[stream].push({ position: this.#counts[stream].store(), record })
-    this.#map(record)
+    this.#trackHistory(record)
     this.written.apply(record)
   }
 
   sync(stream: Stream, upTo: number): void {
     const synced = this.#pending[stream].filter(({ position }) => position <= upTo)
     for (const { record } of synced) this.synced.apply(record)
-    this.#kept[stream].push(...synced)
+    this.#retained[stream].push(...synced)
     this.#pending[stream] = this.#pending[stream].slice(synced.length)
     this.#counts[stream].sync(upTo)
   }
 
-  /** What is on the disk up to this record goes. Throws Violation when a later life would miss something of it. */
+  /** Drops the records up to `upTo`. Throws Violation if a restart would then miss live data. */
   compact(stream: Stream, upTo: number): void {
-    const later = new Shelf()
-    this.#kept[stream] = this.#kept[stream].filter(({ position }) => position > upTo)
-    for (const { record } of this.#kept[stream]) later.apply(record)
-    const missing = later.lacks(this.synced, stream)
+    const afterCompaction = new RecoveredState()
+    this.#retained[stream] = this.#retained[stream].filter(({ position }) => position > upTo)
+    for (const { record } of this.#retained[stream]) afterCompaction.apply(record)
+    const missing = afterCompaction.findMissing(this.synced, stream)
     if (missing !== null) {
       throw new Violation('nothing needed is dropped', `${this.node} lets its ${stream} go up to record ${upTo}, and with it ${missing}`)
     }
     this.#counts[stream].compact(upTo)
   }
 
-  /** Every version on its disk or on its way there. */
-  everything(): readonly (readonly [key: string, version: Version])[] {
+  /** Returns every version in the synced or the written state. */
+  allVersions(): readonly (readonly [key: string, version: ValueVersion])[] {
     const keys = [this.synced, this.written].flatMap(({ copies, hints }) => [...copies.keys(), ...hints.keys()])
     return [...new Set(keys)].flatMap((key) =>
-      [...this.synced.of(key), ...this.written.of(key)].flatMap(({ versions }) => versions.map((version) => [key, version] as const)),
+      [...this.synced.copiesOf(key), ...this.written.copiesOf(key)].flatMap(({ versions }) =>
+        versions.map((version) => [key, version] as const),
+      ),
     )
   }
 
-  /** The disk is gone. */
   wipe(era: number): void {
     this.wipedEra = era
     this.history = null
@@ -90,20 +93,20 @@ export class Records {
       this.written.clear(stream)
       this.synced.clear(stream)
       this.#pending[stream] = []
-      this.#kept[stream] = []
-      this.#counts[stream].found(0, true)
+      this.#retained[stream] = []
+      this.#counts[stream].checkRecovered(0, true)
     }
   }
 
-  #map(record: StoredRecord): void {
-    if (record.kind === 'map') this.history = readChanges(record.history)
+  #trackHistory(record: DynamoRecord): void {
+    if (record.kind === 'map') this.history = parseMembershipChanges(record.history)
   }
 }
 
-export function readRecord(bytes: Uint8Array): StoredRecord {
-  return decode(bytes) as StoredRecord
+export function decodeTrustedRecord(bytes: Uint8Array): DynamoRecord {
+  return decode(bytes) as DynamoRecord
 }
 
-export function opsOf(copy: Copy): readonly string[] {
+export function writeIdsOf(copy: KeyCopy): readonly string[] {
   return copy.versions.map(({ op }) => op)
 }

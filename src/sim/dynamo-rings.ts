@@ -1,20 +1,20 @@
-/** The ring of each history of members that was met in a run, built once: to lay out its tokens takes an MD5 for each. */
-import { buildRing, type WholeRing } from '../modes/dynamo/ring/build.ts'
-import type { Change } from '../modes/dynamo/ring/ring.ts'
+/** Caches the ring of each membership history in a run, because building one takes an MD5 hash per token. */
+import { buildRing, type PartitionedRing } from '../modes/dynamo/ring/build.ts'
+import type { RingChange } from '../modes/dynamo/ring/ring.ts'
 import type { DynamoOptions } from '../modes/dynamo/settings.ts'
 
-export class Rings {
+export class RingCache {
   readonly #options: DynamoOptions
-  readonly #built = new Map<string, WholeRing>()
+  readonly #built = new Map<string, PartitionedRing>()
 
   constructor(options: DynamoOptions) {
     this.#options = options
   }
 
-  of(history: readonly Change[]): WholeRing {
-    const name = JSON.stringify(history)
-    const known = this.#built.get(name) ?? buildRing(history, this.#options, { distinct: true })
-    this.#built.set(name, known)
-    return known
+  get(history: readonly RingChange[]): PartitionedRing {
+    const cacheKey = JSON.stringify(history)
+    const ring = this.#built.get(cacheKey) ?? buildRing(history, this.#options, { distinct: true })
+    this.#built.set(cacheKey, ring)
+    return ring
   }
 }

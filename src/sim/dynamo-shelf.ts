@@ -1,37 +1,36 @@
-/** What the records of a Dynamo node add up to: what a life finds that begins with them. */
+/** The state that a Dynamo node would recover from its records. */
 import { unreachable } from '../machine/assert.ts'
 import type { EndpointId, Stream } from '../machine/contract.ts'
-import type { StoredRecord } from '../modes/dynamo/house.ts'
-import { readWrites } from '../modes/dynamo/recent-writes.ts'
-import type { Copy, Version } from '../modes/dynamo/versions.ts'
+import type { DynamoRecord } from '../modes/dynamo/house.ts'
+import { parseRecentWrites } from '../modes/dynamo/recent-writes.ts'
+import type { KeyCopy, ValueVersion } from '../modes/dynamo/versions.ts'
 
-/** Copies by key, hints by key and home. */
-export class Shelf {
-  readonly copies = new Map<string, Copy>()
-  readonly hints = new Map<string, Map<EndpointId, Copy>>()
-  readonly #reaped = new Map<string, Copy>()
-  /** Each write that a record names, with the event that it made. */
-  readonly #made = new Set<string>()
-  #map: unknown = null
+export class RecoveredState {
+  readonly copies = new Map<string, KeyCopy>()
+  readonly hints = new Map<string, Map<EndpointId, KeyCopy>>()
+  readonly #purged = new Map<string, KeyCopy>()
+  /** Every write that some record mentions, together with its dot. */
+  readonly #knownWrites = new Set<string>()
+  #history: unknown = null
 
-  apply(record: StoredRecord): void {
+  apply(record: DynamoRecord): void {
     switch (record.kind) {
       case 'copy':
         this.copies.set(record.key, record.copy)
-        this.#name(record.key, record.copy.versions)
+        this.#noteWrites(record.key, record.copy.versions)
         return
       case 'drop':
         this.copies.delete(record.key)
-        if (record.reaped !== null) this.#reaped.set(record.key, record.reaped)
+        if (record.reaped !== null) this.#purged.set(record.key, record.reaped)
         return
       case 'reaped':
-        this.#reaped.set(record.key, record.copy)
+        this.#purged.set(record.key, record.copy)
         return
       case 'made':
-        for (const [key, versions] of readWrites(record.writes)) this.#name(key, versions)
+        for (const [key, versions] of parseRecentWrites(record.writes)) this.#noteWrites(key, versions)
         return
       case 'hint': {
-        const ofKey = this.hints.get(record.key) ?? new Map<EndpointId, Copy>()
+        const ofKey = this.hints.get(record.key) ?? new Map<EndpointId, KeyCopy>()
         this.hints.set(record.key, ofKey)
         ofKey.set(record.home, record.copy)
         return
@@ -43,7 +42,7 @@ export class Shelf {
         return
       }
       case 'map':
-        this.#map = record.history
+        this.#history = record.history
         return
       default:
         unreachable(record)
@@ -56,33 +55,36 @@ export class Shelf {
       return
     }
     this.copies.clear()
-    this.#reaped.clear()
-    this.#made.clear()
-    this.#map = null
+    this.#purged.clear()
+    this.#knownWrites.clear()
+    this.#history = null
   }
 
-  /** Everything kept of the key: its own copy and all hints. */
-  of(key: string): readonly Copy[] {
+  /** Returns the node's own copy of the key and all its hints. */
+  copiesOf(key: string): readonly KeyCopy[] {
     const copy = this.copies.get(key)
     const hints = this.hints.get(key)
     return [...(copy === undefined ? [] : [copy]), ...(hints === undefined ? [] : hints.values())]
   }
 
-  /** The first thing of this stream that the other one has and this one lacks. What both have comes of the same record. */
-  lacks(other: Shelf, stream: Stream): string | null {
+  /**
+   * Describes the first item of the stream that `other` has and this state lacks. Both come from the same records, so identity comparison
+   * suffices.
+   */
+  findMissing(other: RecoveredState, stream: Stream): string | null {
     if (stream === 'bulk') {
       for (const [key, ofKey] of other.hints) {
-        for (const [home, copy] of ofKey) if (this.hints.get(key)?.get(home) !== copy) return `the hint of ${key} for ${home}`
+        for (const [replica, copy] of ofKey) if (this.hints.get(key)?.get(replica) !== copy) return `the hint of ${key} for ${replica}`
       }
       return null
     }
     for (const [key, copy] of other.copies) if (this.copies.get(key) !== copy) return `the copy of ${key}`
-    for (const [key, copy] of other.#reaped) if (this.#reaped.get(key) !== copy) return `the delete of ${key} that was reaped`
-    for (const name of other.#made) if (!this.#made.has(name)) return `that there was ${name}`
-    return this.#map === other.#map ? null : 'the map'
+    for (const [key, copy] of other.#purged) if (this.#purged.get(key) !== copy) return `the delete of ${key} that was reaped`
+    for (const name of other.#knownWrites) if (!this.#knownWrites.has(name)) return `that there was ${name}`
+    return this.#history === other.#history ? null : 'the map'
   }
 
-  #name(key: string, versions: readonly Version[]): void {
-    for (const { op, dot } of versions) this.#made.add(`${op} of ${key}, event ${dot.n} of ${dot.actor}`)
+  #noteWrites(key: string, versions: readonly ValueVersion[]): void {
+    for (const { op, dot } of versions) this.#knownWrites.add(`${op} of ${key}, event ${dot.n} of ${dot.actor}`)
   }
 }

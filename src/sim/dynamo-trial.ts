@@ -1,163 +1,169 @@
-/** The trial of an always-writable store: whatever happens, once all is over everybody has the same and nothing acknowledged is lost. */
+/** The simulator test of Dynamo mode: after any faults, all replicas must converge and no acknowledged write may be lost. */
 import type { HistoryEvent } from '../history/types.ts'
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import { SECOND } from '../machine/time.ts'
-import { convergesWithinUs } from '../modes/dynamo/rest.ts'
-import { type DynamoOptions, readOptions } from '../modes/dynamo/settings.ts'
+import { convergenceBoundUs } from '../modes/dynamo/rest.ts'
+import { type DynamoOptions, parseDynamoOptions } from '../modes/dynamo/settings.ts'
 import type { Mode } from '../modes/mode.ts'
 import { drawDynamoFaults } from './dynamo-faults.ts'
-import { Freshness } from './dynamo-freshness.ts'
-import { Graph, type GraphWrite } from './dynamo-graph.ts'
-import { DynamoMonitor } from './dynamo-invariants.ts'
-import { judgeFinal, noPhantom } from './dynamo-oracle.ts'
+import { StrictReadChecker } from './dynamo-freshness.ts'
+import { CausalityGraph, type GraphWrite } from './dynamo-graph.ts'
+import { DynamoInvariantChecker } from './dynamo-invariants.ts'
+import { checkFinalRead, checkNoPhantom } from './dynamo-oracle.ts'
 import { type DynamoScenario, drawDynamoScenario } from './dynamo-scenario.ts'
 import { DynamoWorkload } from './dynamo-workload.ts'
-import { type Judgement, judge } from './judge.ts'
+import { checkSimHistory, type HistoryCheckResult } from './judge.ts'
 import { Violation } from './monitor.ts'
 import type { ScenarioChanges } from './scenario.ts'
 import type { ScriptedFault } from './scripted-fault.ts'
-import type { Ask, Script, Stage, Trial } from './trial.ts'
+import type { ClientRequest, RecoveryPhase, SimTest, Workload } from './trial.ts'
 
 const FLOOR_OPS = 100
-/** Who is up again must be seen to be, and that in its turn, each thrice what it needs on average. */
-const DETECTIONS = 12
-/** Nobody waits for a read repair, and a calm network delivers it long before this. */
-const REPAIRED_US = SECOND
+/** Failure detector timeouts allowed for nodes to see each other as up again, about three times the average need. */
+const DETECTOR_TIMEOUTS = 12
+/** Read repair is asynchronous, and a fault-free network delivers it well within this time. */
+const READ_REPAIR_WAIT_US = SECOND
 
-interface Pending {
-  readonly ask: Ask
-  /** The monitor's era when it was asked. */
+interface PendingRequest {
+  readonly request: ClientRequest
+  /** The invariant checker's era when the request was invoked. */
   readonly era: number
-  /** How many writes a strict read must see. */
+  /** Number of acknowledged writes that a strict read must see. */
   readonly before: number
 }
 
-export function drawDynamoTrial(mode: Mode, seed: number, changes: ScenarioChanges): Trial {
-  return new DynamoTrial(mode, { ...drawDynamoScenario(mode, seed), ...changes })
+export function drawDynamoSimTest(mode: Mode, seed: number, changes: ScenarioChanges): SimTest {
+  return new DynamoSimTest(mode, { ...drawDynamoScenario(mode, seed), ...changes })
 }
 
-export class DynamoTrial implements Trial, Script {
+export class DynamoSimTest implements SimTest, Workload {
   readonly scenario: DynamoScenario
-  readonly monitor: DynamoMonitor
-  readonly script: Script = this
-  readonly floorOps = FLOOR_OPS
-  readonly aimedFaults: readonly ScriptedFault[]
+  readonly checker: DynamoInvariantChecker
+  readonly workload: Workload = this
+  readonly minOkOps = FLOOR_OPS
+  readonly scriptedFaults: readonly ScriptedFault[]
   readonly #mode: Mode
   readonly #options: DynamoOptions
-  readonly #graph = new Graph()
+  readonly #graph = new CausalityGraph()
   readonly #workload: DynamoWorkload
-  /** Null where the store promises it to nobody. */
-  readonly #freshness: Freshness | null
-  readonly #pending = new Map<EndpointId, Pending>()
+  /** The checker for strict reads, or null if the settings do not guarantee fresh reads. */
+  readonly #strictReads: StrictReadChecker | null
+  readonly #pending = new Map<EndpointId, PendingRequest>()
 
   constructor(mode: Mode, scenario: DynamoScenario) {
     this.#mode = mode
     this.scenario = scenario
-    this.#options = readOptions(scenario.settings)
+    this.#options = parseDynamoOptions(scenario.settings)
     const { scripts, changesMembers } = drawDynamoFaults(scenario)
-    this.aimedFaults = scripts
-    this.monitor = new DynamoMonitor({ ...scenario, changesMembers }, this.#options, this.#graph)
-    this.#freshness = isStrictFresh(this.#options) ? new Freshness(this.#options, this.#graph, this.monitor) : null
+    this.scriptedFaults = scripts
+    this.checker = new DynamoInvariantChecker({ ...scenario, changesMembers }, this.#options, this.#graph)
+    this.#strictReads = guaranteesFreshReads(this.#options) ? new StrictReadChecker(this.#options, this.#graph, this.checker) : null
     this.#workload = new DynamoWorkload({ ...scenario, n: this.#options.n })
   }
 
-  get about(): string {
+  get description(): string {
     const { nodes, spares, clients, preset, profile } = this.scenario
     return `${nodes.length}${spares.length > 0 ? `+${spares.length}` : ''} nodes, ${clients.length} clients, ${preset}, ${profile}`
   }
 
-  next(client: EndpointId, random: Random): Ask {
+  next(client: EndpointId, random: Random): ClientRequest {
     return this.#workload.next(client, random)
   }
 
-  asked(client: EndpointId, ask: Ask): void {
-    this.#pending.set(client, { ask, era: this.monitor.era, before: this.#freshness?.before(ask.key) ?? 0 })
+  onRequest(client: EndpointId, request: ClientRequest): void {
+    this.#pending.set(client, { request, era: this.checker.era, before: this.#strictReads?.countAcknowledged(request.key) ?? 0 })
   }
 
-  ended(client: EndpointId, result: OperationResult): void {
+  onResult(client: EndpointId, result: OperationResult): void {
     const pending = this.#pending.get(client)
     if (pending === undefined) return
     this.#pending.delete(client)
-    const { ask, era, before } = pending
+    const { request, era, before } = pending
     const { made, over, seen } = result.lineage ?? {}
-    if (ask.f === 'join' || ask.f === 'leave') {
-      this.monitor.changed(ask.f, result.outcome)
+    if (request.f === 'join' || request.f === 'leave') {
+      this.checker.recordMembershipChange(request.f, result.outcome)
       return
     }
-    this.#workload.learn(ask.key, result)
-    if (seen !== undefined) noPhantom(this.#graph, ask.key, seen, made === undefined ? valuesOf(result) : null)
+    this.#workload.recordContext(request.key, result)
+    if (seen !== undefined) checkNoPhantom(this.#graph, request.key, seen, made === undefined ? valuesOf(result) : null)
     if (made === undefined) {
-      if (seen !== undefined && result.outcome === 'ok') this.#freshness?.read(ask, before, seen)
+      if (seen !== undefined && result.outcome === 'ok') this.#strictReads?.checkRead(request, before, seen)
       return
     }
-    const write: GraphWrite = { op: made, key: ask.key, value: writtenValue(ask, result), outcome: result.outcome, over: over ?? [] }
+    const write: GraphWrite = {
+      op: made,
+      key: request.key,
+      value: writtenValue(request, result),
+      outcome: result.outcome,
+      over: over ?? [],
+    }
     this.#graph.add(write)
-    if (write.outcome === 'ok') this.#freshness?.acknowledged(made, ask)
-    this.monitor.answered(write, { needed: Number(ask.options?.w ?? this.#options.w), era })
+    if (write.outcome === 'ok') this.#strictReads?.recordWrite(made, request)
+    this.checker.recordResult(write, { needed: Number(request.options?.w ?? this.#options.w), era })
   }
 
-  finish(stage: Stage): void {
+  checkRecovery(recovery: RecoveryPhase): void {
     const budgetUs = this.#budgetUs
-    if (!this.#options.antiEntropy) this.#readThrough(stage, budgetUs)
-    stage.settle(budgetUs, 'after the last fault')
-    this.#readAll(stage)
-    stage.settle(budgetUs, 'after the last read')
-    // Where one clock stands for all siblings even a write that read them all may be one too many.
+    if (!this.#options.antiEntropy) this.#repairByReading(recovery, budgetUs)
+    recovery.settle(budgetUs, 'after the last fault')
+    this.#checkFinalReads(recovery)
+    recovery.settle(budgetUs, 'after the last read')
+    // With other versioning schemes, even a write that has read all siblings may exceed the sibling limit.
     if (this.#options.versions === 'dotted')
-      for (const key of this.#graph.keys()) stage.mustAnswer({ f: 'put', key, value: `${key} at last` })
-    stage.settle(budgetUs, 'after the last write')
-    this.#readAll(stage)
+      for (const key of this.#graph.keys()) recovery.mustSucceed({ f: 'put', key, value: `${key} at last` })
+    recovery.settle(budgetUs, 'after the last write')
+    this.#checkFinalReads(recovery)
   }
 
-  judge(history: readonly HistoryEvent[]): Judgement | null {
-    // Of disks and buffers that were lost people's checkers know nothing, and what a write replaced whose result came never, only we do.
-    const exact = this.#options.versions === 'dotted' && this.monitor.marks.excused === 0
-    const judgement = exact ? judge(history, this.#mode.checks) : null
+  checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
+    // The history checkers cannot account for writes lost with disks or buffers, so run them only if there were none.
+    const exact = this.#options.versions === 'dotted' && this.checker.counters.excused === 0
+    const judgement = exact ? checkSimHistory(history, this.#mode.finalChecks) : null
     return judgement?.verdict.verdict === 'invalid' ? judgement : null
   }
 
-  /** In the seed's own settings. Without anti-entropy it has as long as with it; detectors and transfers beside them. */
+  /** The time allowed for convergence under this seed's settings. It is the same without anti-entropy, and includes failure detection. */
   get #budgetUs(): number {
     const nodes = this.scenario.nodes.length + this.scenario.spares.length
-    return convergesWithinUs({ ...this.#options, antiEntropy: true }, nodes) + DETECTIONS * this.#options.detectorUs
+    return convergenceBoundUs({ ...this.#options, antiEntropy: true }, nodes) + DETECTOR_TIMEOUTS * this.#options.detectorUs
   }
 
   /**
-   * Without anti-entropy it is reads that mend: each key, of all its homes. Twice: who is repaired may know of a write that it was minted a second
-   * time, and that this event was replaced. That is told by its next answer.
+   * Without anti-entropy, converges by reading every key from all N replicas. Two rounds are needed: a repaired replica may know that a
+   * duplicate of a write was superseded, which only its next reply reveals.
    */
-  #readThrough(stage: Stage, budgetUs: number): void {
-    // Only once all hear each other again, and those who came or went have what is theirs.
-    stage.rest(budgetUs)
+  #repairByReading(recovery: RecoveryPhase, budgetUs: number): void {
+    // First wait until all nodes see each other as up and all transfers have finished.
+    recovery.advance(budgetUs)
     for (let round = 1; round <= 2; round++) {
-      for (const key of this.#graph.keys()) stage.mustAnswer({ f: 'get', key, value: null, options: { r: String(this.#options.n) } })
-      stage.rest(REPAIRED_US)
+      for (const key of this.#graph.keys()) recovery.mustSucceed({ f: 'get', key, value: null, options: { r: String(this.#options.n) } })
+      recovery.advance(READ_REPAIR_WAIT_US)
     }
   }
 
-  #readAll(stage: Stage): void {
+  #checkFinalReads(recovery: RecoveryPhase): void {
     const { versions, durability } = this.#options
-    // The second event of a retried write, in a buffer that was lost, is known to nobody.
-    const strictness = {
+    // With buffered writes, the second dot of a retried write may be lost unseen, so false siblings cannot be ruled out.
+    const guarantees = {
       losesNothing: versions === 'dotted' || versions === 'merged',
       noFalseSiblings: versions === 'dotted' && durability === 'all',
     }
     for (const key of this.#graph.keys()) {
-      const { lineage } = stage.mustAnswer({ f: 'get', key, value: null })
+      const { lineage } = recovery.mustSucceed({ f: 'get', key, value: null })
       if (lineage?.seen === undefined) throw new Violation('client', `a get of ${key} does not say which writes it shows`)
-      judgeFinal(this.#graph, key, lineage.seen, this.monitor, strictness)
+      checkFinalRead(this.#graph, key, lineage.seen, this.checker, guarantees)
     }
   }
 }
 
-/** The last writer's store loses by design, as the paper's clock does; buffers may go with a process; and halves that never met promise each other nothing. */
-function isStrictFresh({ versions, durability, founders }: DynamoOptions): boolean {
+/** Fresh strict reads need lossless versioning, synced writes and a single initial ring. */
+function guaranteesFreshReads({ versions, durability, founders }: DynamoOptions): boolean {
   return (versions === 'dotted' || versions === 'merged') && durability === 'all' && founders === null
 }
 
-/** Undefined where only the client knows: it is none of the values that were asked for. */
-function writtenValue({ f, value }: Ask, result: OperationResult): string | null | undefined {
+/** Returns the value that a write stored: null for a delete, undefined if only the client knows it. */
+function writtenValue({ f, value }: ClientRequest, result: OperationResult): string | null | undefined {
   if (f === 'del') return null
   if (f === 'put') return typeof value === 'string' ? value : undefined
   if (f === 'resolve' && typeof value === 'string') return value

@@ -1,27 +1,30 @@
-/** What clients ask of a store with versions: puts with and without context, carts by append, deletes, merges of siblings, on few keys. */
+/**
+ * The simulator's client workload for Dynamo, on a few keys: gets, puts with and without a context, appends, deletes and sibling
+ * resolution.
+ */
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
-import type { Ask } from './trial.ts'
+import type { ClientRequest } from './trial.ts'
 
-type Kind = 'get' | 'put' | 'blind' | 'del' | 'append' | 'resolve'
+type OperationKind = 'get' | 'put' | 'blind' | 'del' | 'append' | 'resolve'
 
-/** How often each kind is asked, by what the clients are up to. */
+/** The relative weight of each operation in each workload profile. */
 const MIXES = {
   mixed: { get: 4, put: 3, blind: 1, del: 1, append: 1, resolve: 1 },
   contended: { get: 2, put: 5, blind: 1, del: 0, append: 0, resolve: 1 },
   carts: { get: 2, put: 0, blind: 0, del: 1, append: 6, resolve: 1 },
   deletes: { get: 3, put: 3, blind: 1, del: 4, append: 0, resolve: 0 },
-} as const satisfies Record<string, Record<Kind, number>>
+} as const satisfies Record<string, Record<OperationKind, number>>
 
 export type DynamoProfile = keyof typeof MIXES
-export const PROFILES = Object.keys(MIXES) as readonly DynamoProfile[]
+export const DYNAMO_PROFILES = Object.keys(MIXES) as readonly DynamoProfile[]
 
-/** Values of up to three datagrams. */
+/** The size range of a long value, which takes up to three datagrams. */
 const LONG_VALUE = [9_000, 20_000] as const
-/** Those that read, first or only. */
-const TAKES_R: readonly Kind[] = ['get', 'del', 'append', 'resolve']
-/** Contexts of a key that somebody remembers. */
-const MOST_CONTEXTS = 8
+/** The operations that include a read. */
+const TAKES_R: readonly OperationKind[] = ['get', 'del', 'append', 'resolve']
+/** Number of recent contexts remembered per key. */
+const MAX_CONTEXTS = 8
 
 export interface DynamoWorkloadOptions {
   readonly keys: readonly string[]
@@ -36,41 +39,41 @@ export interface DynamoWorkloadOptions {
 
 export class DynamoWorkload {
   readonly #options: DynamoWorkloadOptions
-  readonly #bag: readonly Kind[]
-  /** By key: contexts that some client was handed, oldest first. */
+  readonly #weightedKinds: readonly OperationKind[]
+  /** The contexts returned to any client, by key, oldest first. */
   readonly #contexts = new Map<string, string[]>()
   #serial = 0
 
   constructor(options: DynamoWorkloadOptions) {
     this.#options = options
     const mix = MIXES[options.profile]
-    this.#bag = (Object.keys(mix) as Kind[]).flatMap((kind) => Array.from({ length: mix[kind] }, () => kind))
+    this.#weightedKinds = (Object.keys(mix) as OperationKind[]).flatMap((kind) => Array.from({ length: mix[kind] }, () => kind))
   }
 
-  next(client: EndpointId, random: Random): Ask {
+  next(client: EndpointId, random: Random): ClientRequest {
     const { keys, nodes, pinned } = this.#options
     const key = random.pick(keys)
-    const kind = random.pick(this.#bag)
-    const options = this.#draw(kind, key, random)
+    const kind = random.pick(this.#weightedKinds)
+    const options = this.#drawOptions(kind, key, random)
     return {
       f: kind === 'blind' ? 'put' : kind,
       key,
-      value: this.#value(kind, client, random),
+      value: this.#drawValue(kind, client, random),
       ...(random.chance(pinned) && { via: random.pick(nodes) }),
       ...(Object.keys(options).length > 0 && { options }),
     }
   }
 
-  /** Every context may be passed on, to anybody. */
-  learn(key: string, { context }: OperationResult): void {
+  /** Remembers a result's context, so that any client can later use it as a stale one. */
+  recordContext(key: string, { context }: OperationResult): void {
     if (context === undefined) return
-    const known = this.#contexts.get(key) ?? []
-    this.#contexts.set(key, known)
-    known.push(context)
-    if (known.length > MOST_CONTEXTS) known.shift()
+    const contexts = this.#contexts.get(key) ?? []
+    this.#contexts.set(key, contexts)
+    contexts.push(context)
+    if (contexts.length > MAX_CONTEXTS) contexts.shift()
   }
 
-  #value(kind: Kind, client: EndpointId, random: Random): string | null {
+  #drawValue(kind: OperationKind, client: EndpointId, random: Random): string | null {
     switch (kind) {
       case 'get':
       case 'del':
@@ -87,7 +90,7 @@ export class DynamoWorkload {
     }
   }
 
-  #draw(kind: Kind, key: string, random: Random): Readonly<Record<string, string>> {
+  #drawOptions(kind: OperationKind, key: string, random: Random): Readonly<Record<string, string>> {
     const { n, wanted, stale } = this.#options
     const options: Record<string, string> = {}
     if (kind === 'blind') options.blind = 'on'

@@ -1,84 +1,83 @@
-/** An endpoint under virtual time: the shipped node half around a machine, with an inbox, a bent clock and (for nodes) a disk. */
+/** A simulated endpoint: the production node core around a machine, with a simulated socket buffer, clock and (for nodes) disk. */
 import { crc32 } from '../host/crc32.ts'
 import { assert } from '../machine/assert.ts'
-import { clockRuleOf } from '../machine/clock-rule.ts'
+import { clockBugOf } from '../machine/clock-rule.ts'
 import type { Control, EndpointId, InspectQuery, Machine, OperationResult, Stream } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import { NodeCore } from '../node/core.ts'
-import { bufferBytes } from '../node/pace.ts'
-import type { BentClock } from './clock.ts'
-import { receiveLater } from './clock-rule.ts'
+import { socketBufferCost } from '../node/pace.ts'
+import type { SimClock } from './clock.ts'
+import { receiveAndCheckClock } from './clock-rule.ts'
 import { SimDisk } from './disk.ts'
 
-/** What a socket buffer of Linux keeps while nobody reads, unless more was asked for: 256 small datagrams, or 25 of the largest. */
+/** The default size of a Linux socket buffer: 256 small datagrams, or 25 of the largest. */
 const INBOX_BYTES = 212_992
-/** How long a turn takes to come after what woke it, at most. */
-const WAKE_US = 60
+/** Maximum latency from an input to the turn that handles it. */
+const MAX_WAKE_US = 60
 
-/** How long a segment gets: so short that a run of half a minute has many. Bytes. */
+/** Segment sizes to draw from, small enough that a run of half a minute has many segments. */
 const SEGMENT_BYTES = [500, 4_000, 30_000] as const
-/** A step of a drop, a deletion or a sync of the folder, takes this long at most. */
-const DROP_STEP_US = 20_000
+/** Maximum duration of one segment deletion or folder fsync. */
+const MAX_DROP_STEP_US = 20_000
 
-/** What an endpoint asks of the world around it. */
-export interface Surroundings {
+/** The services that the simulated world provides to an endpoint. */
+export interface SimEnvironment {
   now(): number
   at(atUs: number, run: () => void): void
   transmit(from: EndpointId, to: EndpointId, bytes: Uint8Array): void
-  /** How long a sync of this many bytes takes on this endpoint's disk now. */
+  /** Returns the duration of an fsync of this many bytes on the endpoint's disk. */
   syncUs(id: EndpointId, bytes: number): number
   timerLateUs(): number
   /** Called before and after each turn of the endpoint's machine. */
-  turning?(endpoint: Endpoint): void
-  turned(endpoint: Endpoint): void
-  wrote(id: EndpointId, stream: Stream, bytes: Uint8Array): void
-  synced(id: EndpointId, stream: Stream, upTo: number): void
-  result(id: EndpointId, result: OperationResult): void
+  beforeTurn?(endpoint: SimEndpoint): void
+  afterTurn(endpoint: SimEndpoint): void
+  onWrite(id: EndpointId, stream: Stream, bytes: Uint8Array): void
+  onSynced(id: EndpointId, stream: Stream, upTo: number): void
+  onResult(id: EndpointId, result: OperationResult): void
 }
 
-interface Arrived {
+interface ReceivedDatagram {
   readonly from: EndpointId
   readonly bytes: Uint8Array
 }
 
-export interface EndpointOptions {
+export interface SimEndpointOptions {
   readonly id: EndpointId
   readonly runId: number
-  /** Nodes have a disk; clients forget. */
+  /** Whether the endpoint has a disk. */
   readonly durable: boolean
-  readonly clock: BentClock
+  readonly clock: SimClock
   readonly random: Random
-  /** Draws how long the segments of its streams get, and what becomes of those that go. */
-  readonly files: Random
-  readonly world: Surroundings
-  /** A known-bad variant of the mode, or of the clocks that all modes have. */
+  /** The random stream for segment sizes and segment deletion. */
+  readonly fileRandom: Random
+  readonly world: SimEnvironment
+  /** A known-bad variant of the mode or of the logical clock. */
   readonly bug?: string
-  /** A machine for one life, whose number is given. */
   createMachine(incarnation: number): Machine
 }
 
-export class Endpoint {
+export class SimEndpoint {
   readonly id: EndpointId
-  readonly clock: BentClock
+  readonly clock: SimClock
   readonly disk: SimDisk
   state: 'up' | 'asleep' | 'down' = 'down'
   amnesiac = false
   incarnation = 0
-  readonly #options: EndpointOptions
-  readonly #world: Surroundings
+  readonly #options: SimEndpointOptions
+  readonly #world: SimEnvironment
   readonly #segmentBytes: number
   #core: NodeCore | null = null
-  #inbox: Arrived[] = []
+  #inbox: ReceivedDatagram[] = []
   #inboxBytes = 0
-  #storedWhileAsleep: (() => void)[] = []
+  #storedWhilePaused: (() => void)[] = []
   #turnAtUs = Number.POSITIVE_INFINITY
   #turnTicket = 0
 
-  constructor(options: EndpointOptions) {
+  constructor(options: SimEndpointOptions) {
     this.id = options.id
     this.clock = options.clock
-    this.disk = new SimDisk(options.random, options.files)
-    this.#segmentBytes = options.files.pick(SEGMENT_BYTES)
+    this.disk = new SimDisk(options.random, options.fileRandom)
+    this.#segmentBytes = options.fileRandom.pick(SEGMENT_BYTES)
     this.#options = options
     this.#world = options.world
   }
@@ -89,66 +88,66 @@ export class Endpoint {
     const { id, runId, durable, bug = 'none' } = this.#options
     const machine = this.#options.createMachine(this.incarnation)
     const { incarnation } = this
-    const clockRule = clockRuleOf(bug)
-    const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable, segmentBytes: this.#segmentBytes, clockRule })
+    const clockRule = clockBugOf(bug)
+    const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable, segmentBytes: this.#segmentBytes, clockBug: clockRule })
     const { keep, marks } = core.recover(this.disk.read(), this.amnesiac)
-    if (durable) this.disk.recovered(keep, marks)
+    if (durable) this.disk.finishRecovery(keep, marks)
     this.#core = core
     this.state = 'up'
-    this.wakeSoon()
+    this.scheduleTurn()
   }
 
-  /** SIGKILL. What was in memory is gone; the socket with it. */
+  /** Simulates SIGKILL: memory and the socket buffer are lost. */
   kill(): void {
     assert(this.state !== 'down', 'only what runs can be killed')
     this.#core = null
-    this.#emptyInbox()
-    this.#storedWhileAsleep = []
+    this.#takeInbox()
+    this.#storedWhilePaused = []
     this.#turnAtUs = Number.POSITIVE_INFINITY
     this.#turnTicket++
     this.state = 'down'
     this.disk.kill()
   }
 
-  sleep(): void {
+  pause(): void {
     assert(this.state === 'up', 'only what is awake can sleep')
     this.state = 'asleep'
   }
 
-  wake(): void {
+  resume(): void {
     assert(this.state === 'asleep', 'only what sleeps wakes')
     this.state = 'up'
-    for (const told of this.#storedWhileAsleep.splice(0)) told()
-    // A timer that came due meanwhile was passed over; it comes now.
+    for (const notify of this.#storedWhilePaused.splice(0)) notify()
+    // A timer that expired during the pause was skipped, so run a turn now.
     this.#turnAtUs = Number.POSITIVE_INFINITY
-    this.wakeSoon()
+    this.scheduleTurn()
   }
 
-  /** A datagram arrives at the socket. False if nobody was there or the buffer was full. */
+  /** Puts a datagram into the socket buffer. Returns false if the endpoint is down or the buffer is full. */
   deliver(from: EndpointId, bytes: Uint8Array): boolean {
-    const size = bufferBytes(bytes.length)
+    const size = socketBufferCost(bytes.length)
     if (this.state === 'down' || this.#inboxBytes + size > INBOX_BYTES) return false
     this.#inbox.push({ from, bytes })
     this.#inboxBytes += size
-    if (this.state === 'up') this.wakeSoon()
+    if (this.state === 'up') this.scheduleTurn()
     return true
   }
 
   control(control: Control): void {
     assert(this.#core !== null, 'a control goes to a running endpoint')
     this.#core.control(control)
-    this.wakeSoon()
+    this.scheduleTurn()
   }
 
   inspect(query: InspectQuery): unknown {
     return this.#core === null ? null : this.#core.inspect(query)
   }
 
-  wakeSoon(): void {
-    this.#request(this.#world.now() + this.#options.random.between(1, WAKE_US))
+  scheduleTurn(): void {
+    this.#requestTurnAt(this.#world.now() + this.#options.random.between(1, MAX_WAKE_US))
   }
 
-  #request(atUs: number): void {
+  #requestTurnAt(atUs: number): void {
     if (atUs >= this.#turnAtUs) return
     this.#turnAtUs = atUs
     const ticket = ++this.#turnTicket
@@ -157,19 +156,19 @@ export class Endpoint {
     })
   }
 
-  /** As the host does it: read all that is there, then one turn, which ticks last if its time has come. */
+  /** Like the real host, reads all waiting datagrams and then runs one turn. */
   #turn(): void {
     const core = this.#core
     assert(core !== null, 'a turn needs a life')
     this.#turnAtUs = Number.POSITIVE_INFINITY
-    for (const { from, bytes } of this.#emptyInbox()) receiveLater(core, from, bytes)
+    for (const { from, bytes } of this.#takeInbox()) receiveAndCheckClock(core, from, bytes)
     const now = this.#world.now()
-    this.#world.turning?.(this)
+    this.#world.beforeTurn?.(this)
     const turn = core.turn(this.clock.localUs(now), this.clock.wallMs(now))
-    this.#world.turned(this)
+    this.#world.afterTurn(this)
     for (const write of turn.writes) {
       this.disk.begin(write)
-      this.#world.wrote(this.id, write.stream, write.bytes)
+      this.#world.onWrite(this.id, write.stream, write.bytes)
       this.#syncLater(write.stream, write.bytes.length)
     }
     for (const drop of turn.drops) {
@@ -177,25 +176,24 @@ export class Endpoint {
       this.#dropLater(drop.stream)
     }
     for (const datagram of turn.datagrams) this.#world.transmit(this.id, datagram.to, datagram.bytes)
-    for (const result of turn.results) this.#world.result(this.id, result)
-    if (core.pending > 0) this.wakeSoon()
+    for (const result of turn.results) this.#world.onResult(this.id, result)
+    if (core.pending > 0) this.scheduleTurn()
     if (turn.deadlineUs !== Number.POSITIVE_INFINITY) {
-      this.#request(Math.max(now + 1, this.clock.trueUs(turn.deadlineUs)) + this.#world.timerLateUs())
+      this.#requestTurnAt(Math.max(now + 1, this.clock.trueUs(turn.deadlineUs)) + this.#world.timerLateUs())
     }
   }
 
-  /** Answers with what was in it. */
-  #emptyInbox(): Arrived[] {
+  #takeInbox(): ReceivedDatagram[] {
     const inbox = this.#inbox
     this.#inbox = []
     this.#inboxBytes = 0
     return inbox
   }
 
-  /** One step after another, while a kill or a power cut may come between any two of them. */
+  /** Deletes segments step by step, so that a kill or power cut can fall between any two steps. */
   #dropLater(stream: Stream): void {
     const { incarnation } = this
-    this.#world.at(this.#world.now() + this.#options.files.between(1, DROP_STEP_US), () => {
+    this.#world.at(this.#world.now() + this.#options.fileRandom.between(1, MAX_DROP_STEP_US), () => {
       if (this.incarnation !== incarnation || this.state === 'down') return
       if (this.disk.dropStep(stream)) this.#dropLater(stream)
     })
@@ -206,12 +204,12 @@ export class Endpoint {
     this.#world.at(this.#world.now() + this.#world.syncUs(this.id, bytes), () => {
       if (this.incarnation !== incarnation || this.state === 'down') return
       const write = this.disk.complete(stream)
-      this.#world.synced(this.id, stream, write.upTo)
-      const tell = (): void => this.#core?.stored(stream, write.upTo)
-      if (this.state === 'asleep') this.#storedWhileAsleep.push(tell)
+      this.#world.onSynced(this.id, stream, write.upTo)
+      const notify = (): void => this.#core?.stored(stream, write.upTo)
+      if (this.state === 'asleep') this.#storedWhilePaused.push(notify)
       else {
-        tell()
-        this.wakeSoon()
+        notify()
+        this.scheduleTurn()
       }
     })
   }

@@ -1,35 +1,35 @@
-/** The fewest of many things that still do it together: the algorithm ddmin of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002). */
+/** Delta debugging: the ddmin algorithm of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002). */
 
 /**
- * Keeps the order. In the end no single item can be left out, unless `mayTry` ended the search before. `still` is asked about lists that are
- * shorter than `all`, never about `all` itself.
+ * Returns a failing subsequence from which no single item can be removed, unless `hasBudget` ends the search early. `stillFails` is only
+ * called with lists shorter than `all`.
  */
-export function fewest<T>(all: readonly T[], still: (some: readonly T[]) => boolean, mayTry: () => boolean): readonly T[] {
-  let left = all
-  let parts = 2
-  if (left.length > 0 && mayTry() && still([])) return []
-  while (left.length > 1 && mayTry()) {
-    const size = Math.ceil(left.length / parts)
-    const smaller = firstSmaller(left, size, still, mayTry)
+export function ddmin<T>(all: readonly T[], stillFails: (subset: readonly T[]) => boolean, hasBudget: () => boolean): readonly T[] {
+  let current = all
+  let chunks = 2
+  if (current.length > 0 && hasBudget() && stillFails([])) return []
+  while (current.length > 1 && hasBudget()) {
+    const size = Math.ceil(current.length / chunks)
+    const smaller = removeOneChunk(current, size, stillFails, hasBudget)
     if (smaller !== null) {
-      left = smaller
-      parts = Math.max(2, Math.min(parts - 1, left.length))
+      current = smaller
+      chunks = Math.max(2, Math.min(chunks - 1, current.length))
     } else if (size === 1) break
-    else parts = Math.min(left.length, parts * 2)
+    else chunks = Math.min(current.length, chunks * 2)
   }
-  return left
+  return current
 }
 
-/** Without one part of this size; the last first, since what broke a rule is mostly close to the end. */
-function firstSmaller<T>(
-  left: readonly T[],
+/** Returns the first failing list that lacks one chunk, or null. Tries the last chunk first. */
+function removeOneChunk<T>(
+  current: readonly T[],
   size: number,
-  still: (some: readonly T[]) => boolean,
-  mayTry: () => boolean,
+  stillFails: (subset: readonly T[]) => boolean,
+  hasBudget: () => boolean,
 ): readonly T[] | null {
-  for (let from = Math.floor((left.length - 1) / size) * size; from >= 0 && mayTry(); from -= size) {
-    const rest = [...left.slice(0, from), ...left.slice(from + size)]
-    if (rest.length > 0 && still(rest)) return rest
+  for (let from = Math.floor((current.length - 1) / size) * size; from >= 0 && hasBudget(); from -= size) {
+    const rest = [...current.slice(0, from), ...current.slice(from + size)]
+    if (rest.length > 0 && stillFails(rest)) return rest
   }
   return null
 }

@@ -1,27 +1,35 @@
-/** The trial of jobs mode: clients give jobs to balancers while servers and balancers die, sleep and lose each other. */
+/** The simulator test of load balancing: clients send jobs while servers and balancers crash, pause and are partitioned. */
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
 import { nodeIds } from '../machine/ids.ts'
-import { type Random, seeded } from '../machine/random.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
 import { MS, SECOND } from '../machine/time.ts'
 import { balancerIds } from '../modes/jobs/balancer-ids.ts'
-import { USUAL_WORK } from '../modes/jobs/client.ts'
+import { DEFAULT_WORK } from '../modes/jobs/client.ts'
 import { POLICIES } from '../modes/jobs/settings.ts'
 import type { Mode } from '../modes/mode.ts'
-import { JobsMonitor } from './jobs-invariants.ts'
-import { defaultSettings, drawFaults, drawNetwork, drawPace, HELPER_FAULTS, type Scenario, type ScenarioChanges } from './scenario.ts'
+import { BalancingInvariantChecker } from './jobs-invariants.ts'
+import {
+  defaultSettings,
+  drawFaults,
+  drawFaultTiming,
+  drawNetwork,
+  HELPER_FAULTS,
+  type Scenario,
+  type ScenarioChanges,
+} from './scenario.ts'
 import type { ScriptedFault } from './scripted-fault.ts'
-import type { Ask, Script, Stage, Trial } from './trial.ts'
+import type { ClientRequest, RecoveryPhase, SimTest, Workload } from './trial.ts'
 
 const FLOOR_OPS = 20
 const SETTLE_US = 60 * SECOND
-const LENGTHS = ['1ms', '5ms', '20ms', '60ms', USUAL_WORK] as const
+const JOB_DURATIONS = ['1ms', '5ms', '20ms', '60ms', DEFAULT_WORK] as const
 
-/** The shared fault mix changes settings on servers only, and these are the balancers' own. */
+/** Balancer settings to vary, since the shared fault mix changes settings only on servers. */
 const BALANCER_SETTINGS = { policy: POLICIES, counts: ['own', 'told'], weights: ['1', '1,2,3'], 'told-every': ['50ms', '400ms'] } as const
 
 const reconfigureBalancer: ScriptedFault = {
   weight: 1,
-  play: ({ arena, random }) => {
+  play: ({ injector: arena, random }) => {
     const balancers = arena.helpers.filter(({ id, state }) => id.startsWith('b') && state === 'up')
     if (balancers.length === 0) return null
     const balancer = random.pick(balancers)
@@ -32,12 +40,12 @@ const reconfigureBalancer: ScriptedFault = {
   },
 }
 
-export function drawJobsTrial(mode: Mode, seed: number, changes: ScenarioChanges): Trial {
-  return new JobsTrial({ ...drawScenario(mode, seed), ...changes })
+export function drawBalancingSimTest(mode: Mode, seed: number, changes: ScenarioChanges): SimTest {
+  return new BalancingSimTest({ ...drawScenario(mode, seed), ...changes })
 }
 
 function drawScenario(mode: Mode, seed: number): Scenario {
-  const random = seeded(`${seed}/jobs`)
+  const random = seededRandom(`${seed}/jobs`)
   const policy = random.pick([...POLICIES, 'pull'])
   const settings = {
     ...defaultSettings(mode),
@@ -66,69 +74,69 @@ function drawScenario(mode: Mode, seed: number): Scenario {
     settings: { ...settings, broken },
     preset: policy,
     network: drawNetwork(random),
-    // Nothing is on a disk.
+    // Load balancing uses no disk, so the fsync latency does not matter.
     syncUs: [50, 200],
     faults: { ...drawFaults(random), wipe: 0, 'slow-disk': 0, ...Object.fromEntries(helperFaults) },
-    fewestMembers: size,
-    endsLeavers: 0,
+    minMembers: size,
+    stopLeaverChance: 0,
     wipes: 0,
-    ...drawPace(random),
+    ...drawFaultTiming(random),
     keepMajority: random.chance(0.6),
-    // A bound that falls while more jobs wait than it allows would be broken by nobody's fault.
-    oddLive: { work: ['5ms', '20ms,40ms'], broken: ['none', 'n1', 'n1,n2'] },
-    chaosUs,
-    mostChaosUs: 30 * SECOND,
+    // Do not change `queue` live: lowering it below the current queue length would be a false violation.
+    liveSettingValues: { work: ['5ms', '20ms,40ms'], broken: ['none', 'n1', 'n1,n2'] },
+    faultPhaseUs: chaosUs,
+    maxFaultPhaseUs: 30 * SECOND,
     timerLateUs: random.pick([0, 200, 2 * MS]),
     thinkUs: random.pick([2 * MS, 10 * MS, 40 * MS]),
     timeoutUs: random.pick([300 * MS, 1 * SECOND, 3 * SECOND]),
   }
 }
 
-export class JobsTrial implements Trial, Script {
+export class BalancingSimTest implements SimTest, Workload {
   readonly scenario: Scenario
-  readonly monitor: JobsMonitor
-  readonly script: Script = this
-  readonly floorOps = FLOOR_OPS
-  readonly aimedFaults: readonly ScriptedFault[]
+  readonly checker: BalancingInvariantChecker
+  readonly workload: Workload = this
+  readonly minOkOps = FLOOR_OPS
+  readonly scriptedFaults: readonly ScriptedFault[]
   readonly #pending = new Map<EndpointId, string>()
-  #asked = 0
+  #jobCount = 0
 
   constructor(scenario: Scenario) {
     this.scenario = scenario
-    this.monitor = new JobsMonitor(balancerIds(scenario.settings), Number(scenario.settings.tries))
-    this.aimedFaults = seeded(`${scenario.seed}/balancers`).chance(0.4) ? [reconfigureBalancer] : []
+    this.checker = new BalancingInvariantChecker(balancerIds(scenario.settings), Number(scenario.settings.tries))
+    this.scriptedFaults = seededRandom(`${scenario.seed}/balancers`).chance(0.4) ? [reconfigureBalancer] : []
   }
 
-  get about(): string {
+  get description(): string {
     const { nodes, clients, settings, preset } = this.scenario
     return `${nodes.length} servers, ${settings.balancers} balancers, ${clients.length} clients, ${preset}`
   }
 
-  next(_client: EndpointId, random: Random): Ask {
-    return { f: 'job', key: `j${++this.#asked}`, value: random.pick(LENGTHS) }
+  next(_client: EndpointId, random: Random): ClientRequest {
+    return { f: 'job', key: `j${++this.#jobCount}`, value: random.pick(JOB_DURATIONS) }
   }
 
-  asked(client: EndpointId, { key }: Ask): void {
+  onRequest(client: EndpointId, { key }: ClientRequest): void {
     this.#pending.set(client, key)
   }
 
-  ended(client: EndpointId, { outcome, value }: OperationResult): void {
+  onResult(client: EndpointId, { outcome, value }: OperationResult): void {
     const name = this.#pending.get(client)
     this.#pending.delete(client)
-    if (name !== undefined) this.monitor.told(name, outcome, value ?? null)
+    if (name !== undefined) this.checker.recordClientResult(name, outcome, value ?? null)
   }
 
-  finish(stage: Stage): void {
+  checkRecovery(stage: RecoveryPhase): void {
     stage.settle(SETTLE_US, 'after the last fault')
     const { nodes, settings } = this.scenario
-    // A balancer may rightly spend all its tries on a broken server, so the sound ones are asked directly then.
+    // A balancer may legitimately spend all its tries on a broken server, so in that case the healthy servers are called directly.
     for (const server of nodes.filter((id) => id !== settings.broken))
-      stage.mustAnswer({ f: 'job', key: `last ${server}`, value: LENGTHS[0], ...(settings.broken !== 'none' && { via: server }) })
+      stage.mustSucceed({ f: 'job', key: `last ${server}`, value: JOB_DURATIONS[0], ...(settings.broken !== 'none' && { via: server }) })
     stage.settle(SETTLE_US, 'after the last job')
   }
 
-  /** Its check asks the running cluster; here the monitor does. */
-  judge(): null {
+  /** There is no history check: the invariant checker covers what `settled` checks on a live cluster. */
+  checkHistory(): null {
     return null
   }
 }

@@ -1,40 +1,43 @@
-/** The faults of the mix that lie between nodes: links cut, held, and stormed. Clients are never cut off, so that stale sides are asked too. */
+/**
+ * The nemesis's network faults: partitions, blocked and held links, and bursts of loss and delay. Partitions spare the clients, so that
+ * stale sides get requests too.
+ */
 import type { EndpointId } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import { MS } from '../machine/time.ts'
-import type { Arena } from './arena.ts'
-import type { Endpoint } from './endpoint.ts'
+import type { FaultInjector } from './arena.ts'
+import type { SimEndpoint } from './endpoint.ts'
 import type { NetworkProfile } from './network.ts'
 import type { FaultName } from './scenario.ts'
 
 export interface LinkFaultsOptions {
-  readonly arena: Arena
+  readonly injector: FaultInjector
   readonly random: Random
-  /** How the network is when it is well. */
+  /** The network profile to restore after a fault. */
   readonly profile: NetworkProfile
   count(fault: FaultName, text: string): void
-  /** Undoes after a drawn time, unless chaos is over by then. */
-  later(undo: () => void): void
+  /** Schedules the undo after a random time, unless the fault phase has ended by then. */
+  undoLater(undo: () => void): void
 }
 
 export class LinkFaults {
-  readonly #house: LinkFaultsOptions
+  readonly #options: LinkFaultsOptions
 
-  constructor(house: LinkFaultsOptions) {
-    this.#house = house
+  constructor(options: LinkFaultsOptions) {
+    this.#options = options
   }
 
-  /** Those that were ever started. */
-  get #nodes(): readonly Endpoint[] {
-    const { nodes, helpers } = this.#house.arena
+  /** The nodes and helpers that have been started at least once. */
+  get #nodes(): readonly SimEndpoint[] {
+    const { nodes, helpers } = this.#options.injector
     return [...nodes, ...helpers].filter((node) => node.incarnation > 0)
   }
 
-  /** Two or three sides; clients reach all of them, so that stale sides are asked too. */
+  /** Splits the cluster into two or three sides. Clients reach all of them. */
   partition(): void {
-    const ids = this.#house.random.shuffle(this.#nodes.map((node) => node.id))
-    const sides = this.#house.random.chance(0.8) ? 2 : 3
-    const side = new Map(ids.map((id, i) => [id, i < sides ? i : this.#house.random.between(0, sides - 1)]))
+    const ids = this.#options.random.shuffle(this.#nodes.map((node) => node.id))
+    const sides = this.#options.random.chance(0.8) ? 2 : 3
+    const side = new Map(ids.map((id, i) => [id, i < sides ? i : this.#options.random.between(0, sides - 1)]))
     this.#cutLinks(
       'partition',
       ids.flatMap((a) => ids.filter((b) => a !== b && side.get(a) !== side.get(b)).map((b) => [a, b] as const)),
@@ -43,37 +46,40 @@ export class LinkFaults {
 
   isolate(): void {
     const ids = this.#nodes.map((node) => node.id)
-    const leader = this.#house.arena.leader()
-    const victim = leader !== null && this.#house.random.chance(0.6) ? leader.id : this.#house.random.pick(ids)
+    const leader = this.#options.injector.leader()
+    const victim = leader !== null && this.#options.random.chance(0.6) ? leader.id : this.#options.random.pick(ids)
     this.cutOff(victim, ids)
   }
 
   /** Cuts the links between `victim` and `peers`, in one direction or in both. */
   cutOff(victim: EndpointId, peers: readonly EndpointId[]): void {
-    const way = this.#house.random.pick(['both', 'in', 'out'] as const)
+    const direction = this.#options.random.pick(['both', 'in', 'out'] as const)
     const others = peers.filter((id) => id !== victim)
-    const out = way === 'in' ? [] : others.map((id) => [victim, id] as const)
-    const into = way === 'out' ? [] : others.map((id) => [id, victim] as const)
+    const out = direction === 'in' ? [] : others.map((id) => [victim, id] as const)
+    const into = direction === 'out' ? [] : others.map((id) => [id, victim] as const)
     this.#cutLinks('isolate', [...out, ...into])
   }
 
-  /** One of these loses some of the nodes, mostly the one that leads, in one direction or both. The nodes go on together. */
-  apart(helpers: readonly Endpoint[]): void {
-    const { random, arena } = this.#house
+  /**
+   * Blocks the links between one helper and some nodes, usually the leader, in one or both directions. The nodes stay connected to each
+   * other.
+   */
+  isolateHelper(helpers: readonly SimEndpoint[]): void {
+    const { random, injector } = this.#options
     if (helpers.length === 0) return
     const helper = random.pick(helpers).id
-    const ids = arena.nodes.filter((node) => node.incarnation > 0).map(({ id }) => id)
-    const leader = arena.leader()
+    const ids = injector.nodes.filter((node) => node.incarnation > 0).map(({ id }) => id)
+    const leader = injector.leader()
     const lost = leader !== null && random.chance(0.7) ? [leader.id] : ids.filter(() => random.chance(0.5))
-    const way = random.pick(['both', 'both', 'in', 'out'] as const)
-    const out = way === 'in' ? [] : lost.map((id) => [helper, id] as const)
-    const into = way === 'out' ? [] : lost.map((id) => [id, helper] as const)
+    const direction = random.pick(['both', 'both', 'in', 'out'] as const)
+    const out = direction === 'in' ? [] : lost.map((id) => [helper, id] as const)
+    const into = direction === 'out' ? [] : lost.map((id) => [id, helper] as const)
     this.#cutLinks('helper-apart', [...out, ...into])
   }
 
   oneWay(): void {
-    const { random, arena } = this.#house
-    this.#cutLinks('one-way', this.#randomLinks(random.between(1, arena.nodes.length)))
+    const { random, injector } = this.#options
+    this.#cutLinks('one-way', this.#randomLinks(random.between(1, injector.nodes.length)))
   }
 
   cutPair(): void {
@@ -84,42 +90,42 @@ export class LinkFaults {
   }
 
   hold(): void {
-    const links = this.#randomLinks(this.#house.random.between(1, 3))
+    const links = this.#randomLinks(this.#options.random.between(1, 3))
     if (links.length === 0) return
-    this.#house.count('hold', `hold ${links.map(([a, b]) => `${a}>${b}`).join(' ')}`)
-    for (const [a, b] of links) this.#house.arena.network.hold(a, b)
-    this.#house.later(() => this.#house.arena.releaseHeld())
+    this.#options.count('hold', `hold ${links.map(([a, b]) => `${a}>${b}`).join(' ')}`)
+    for (const [a, b] of links) this.#options.injector.network.hold(a, b)
+    this.#options.undoLater(() => this.#options.injector.releaseHeld())
   }
 
   storm(): void {
-    const bad: NetworkProfile = {
-      loss: this.#house.random.pick([0.1, 0.3, 0.5]),
+    const stormProfile: NetworkProfile = {
+      loss: this.#options.random.pick([0.1, 0.3, 0.5]),
       duplicate: 0.3,
       corrupt: 0.02,
       minDelayUs: MS,
-      jitterUs: this.#house.random.pick([20, 80, 200]) * MS,
+      jitterUs: this.#options.random.pick([20, 80, 200]) * MS,
       late: 0.05,
       lateUs: 500 * MS,
       lateCopies: 0.2,
     }
-    this.#house.count('storm', `storm loss ${bad.loss} jitter ${bad.jitterUs / MS}ms`)
-    this.#house.arena.network.shape(bad)
-    this.#house.later(() => this.#house.arena.network.shape(this.#house.profile))
+    this.#options.count('storm', `storm loss ${stormProfile.loss} jitter ${stormProfile.jitterUs / MS}ms`)
+    this.#options.injector.network.setProfile(stormProfile)
+    this.#options.undoLater(() => this.#options.injector.network.setProfile(this.#options.profile))
   }
 
   #randomLinks(count: number): (readonly [EndpointId, EndpointId])[] {
     const ids = this.#nodes.map((node) => node.id)
     const all = ids.flatMap((a) => ids.filter((b) => a !== b).map((b) => [a, b] as const))
-    return this.#house.random.shuffle(all).slice(0, count)
+    return this.#options.random.shuffle(all).slice(0, count)
   }
 
   #cutLinks(fault: FaultName, links: readonly (readonly [EndpointId, EndpointId])[]): void {
     if (links.length === 0) return
-    this.#house.count(fault, `${fault} ${links.map(([a, b]) => `${a}>${b}`).join(' ')}`)
-    for (const [a, b] of links) this.#house.arena.network.cut(a, b)
-    this.#house.later(() => {
-      for (const [a, b] of links) this.#house.arena.network.join(a, b)
-      this.#house.arena.say(`${fault} over`)
+    this.#options.count(fault, `${fault} ${links.map(([a, b]) => `${a}>${b}`).join(' ')}`)
+    for (const [a, b] of links) this.#options.injector.network.cut(a, b)
+    this.#options.undoLater(() => {
+      for (const [a, b] of links) this.#options.injector.network.join(a, b)
+      this.#options.injector.log(`${fault} over`)
     })
   }
 }

@@ -1,65 +1,65 @@
-/** Makes a failing seed small: leaves out faults and operations, and calms the rest, while the same rule still breaks. */
+/** Shrinks a failing seed: removes faults and operations, and simplifies the scenario, as long as the same invariant is violated. */
 import type { Mode } from '../modes/mode.ts'
-import { fewest } from './fewest.ts'
-import { CALM } from './network.ts'
-import type { Recording } from './recording.ts'
+import { ddmin } from './fewest.ts'
+import { FAULT_FREE_NETWORK } from './network.ts'
+import type { SimRecording } from './recording.ts'
 import { defaultSettings, type ScenarioChanges } from './scenario.ts'
 import { type SimResult, simulate } from './simulate.ts'
-import { drawTrial } from './trials.ts'
+import { drawSimTest } from './trials.ts'
 
-export interface MinimiseOptions {
+export interface ShrinkOptions {
   readonly mode: Mode
   readonly seed: number
   readonly bug?: string
-  /** Runs it may take. */
-  readonly mostRuns?: number
+  /** Limit on the number of simulation runs. */
+  readonly maxRuns?: number
 }
 
-export interface Size {
+export interface RecordingSize {
   readonly faults: number
   readonly asks: number
 }
 
-/** What is left, to be run again. */
-export interface Minimised {
-  readonly recorded: Recording
+/** The shrunk run, ready to be replayed. */
+export interface ShrinkResult {
+  readonly recorded: SimRecording
   readonly changes: ScenarioChanges
   readonly result: SimResult
-  readonly before: Size
-  readonly after: Size
-  /** What of the scenario could be made calm: `a calm network`. */
-  readonly calmed: readonly string[]
+  readonly before: RecordingSize
+  readonly after: RecordingSize
+  /** Descriptions of the scenario simplifications that kept the violation: `a calm network`. */
+  readonly simplifications: readonly string[]
   readonly runs: number
 }
 
-const MOST_RUNS = 500
-/** After the broken rule nothing needs to happen any more. */
-const AFTER_US = 1_000
+const MAX_RUNS = 500
+/** Virtual time to keep after the violation. */
+const MARGIN_US = 1_000
 
-/** Null for a seed that breaks nothing. */
-export function minimise(options: MinimiseOptions): Minimised | null {
-  let recorded: Recording = { deeds: [], asks: [], peaceUs: 0 }
+/** Returns null if the seed violates no invariant. */
+export function shrinkSeed(options: ShrinkOptions): ShrinkResult | null {
+  let recorded: SimRecording = { actions: [], requests: [], recoveryAtUs: 0 }
   const { mode, seed, bug = 'none' } = options
   const found = simulate({
     ...{ mode, seed, bug },
-    onRecording: (made) => {
-      recorded = made
+    onRecording: (recording) => {
+      recorded = recording
     },
   })
-  return found.violation === undefined ? null : new Search(options, found, recorded).run()
+  return found.violation === undefined ? null : new Shrinker(options, found, recorded).run()
 }
 
-class Search {
-  readonly #options: MinimiseOptions
+class Shrinker {
+  readonly #options: ShrinkOptions
   readonly #invariant: string
-  readonly #before: Size
-  readonly #calmed: string[] = []
-  #recorded: Recording
+  readonly #before: RecordingSize
+  readonly #simplifications: string[] = []
+  #recorded: SimRecording
   #changes: ScenarioChanges = {}
   #result: SimResult
   #runs = 1
 
-  constructor(options: MinimiseOptions, found: SimResult, recorded: Recording) {
+  constructor(options: ShrinkOptions, found: SimResult, recorded: SimRecording) {
     this.#options = options
     this.#invariant = found.violation?.invariant ?? ''
     this.#result = found
@@ -67,17 +67,25 @@ class Search {
     this.#before = sizeOf(recorded)
   }
 
-  run(): Minimised {
-    this.#endEarly()
+  run(): ShrinkResult {
+    this.#truncateAfterViolation()
     for (let size = Number.POSITIVE_INFINITY; this.#size < size; ) {
       size = this.#size
       this.#dropFaults()
-      this.#dropAsks()
-      this.#calm()
-      this.#endEarly()
+      this.#dropRequests()
+      this.#simplifyScenario()
+      this.#truncateAfterViolation()
     }
     const [recorded, changes, result] = [this.#recorded, this.#changes, this.#result]
-    return { recorded, changes, result, before: this.#before, after: sizeOf(recorded), calmed: this.#calmed, runs: this.#runs }
+    return {
+      recorded,
+      changes,
+      result,
+      before: this.#before,
+      after: sizeOf(recorded),
+      simplifications: this.#simplifications,
+      runs: this.#runs,
+    }
   }
 
   get #size(): number {
@@ -85,10 +93,10 @@ class Search {
     return faults + asks
   }
 
-  readonly #mayTry = (): boolean => this.#runs < (this.#options.mostRuns ?? MOST_RUNS)
+  readonly #hasBudget = (): boolean => this.#runs < (this.#options.maxRuns ?? MAX_RUNS)
 
-  /** Whether this smaller run breaks the same rule; if so, it is what is left. */
-  #breaks(recorded: Recording, changes: ScenarioChanges): boolean {
+  /** Runs a candidate, and adopts it if it violates the same invariant. */
+  #tryCandidate(recorded: SimRecording, changes: ScenarioChanges): boolean {
     this.#runs++
     const { mode, seed, bug = 'none' } = this.#options
     const result = simulate({ mode, seed, bug, recorded, changes })
@@ -99,54 +107,59 @@ class Search {
     return true
   }
 
-  /** Where it broke under faults, all that was to come after it goes at once. */
-  #endEarly(): void {
-    const atUs = (this.#result.violation?.atUs ?? 0) + AFTER_US
-    const { deeds, asks, peaceUs } = this.#recorded
-    if (atUs >= peaceUs || !this.#mayTry()) return
-    const early = { deeds: deeds.filter((deed) => deed.atUs <= atUs), asks: asks.filter((ask) => ask.atUs <= atUs), peaceUs: atUs }
-    this.#breaks(early, this.#changes)
+  /** Drops all faults and operations scheduled after the violation, if it occurred in the fault phase. */
+  #truncateAfterViolation(): void {
+    const atUs = (this.#result.violation?.atUs ?? 0) + MARGIN_US
+    const { actions, requests: asks, recoveryAtUs: peaceUs } = this.#recorded
+    if (atUs >= peaceUs || !this.#hasBudget()) return
+    const early = {
+      actions: actions.filter((action) => action.atUs <= atUs),
+      requests: asks.filter((request) => request.atUs <= atUs),
+      recoveryAtUs: atUs,
+    }
+    this.#tryCandidate(early, this.#changes)
   }
 
   #dropFaults(): void {
-    const { deeds, ...others } = this.#recorded
-    const faults = [...new Set(deeds.map(({ fault }) => fault))]
-    const still = (some: readonly number[]): boolean =>
-      this.#breaks({ ...others, deeds: deeds.filter(({ fault }) => some.includes(fault)) }, this.#changes)
-    fewest(faults, still, this.#mayTry)
+    const { actions, ...others } = this.#recorded
+    const faults = [...new Set(actions.map(({ fault }) => fault))]
+    const stillFails = (subset: readonly number[]): boolean =>
+      this.#tryCandidate({ ...others, actions: actions.filter(({ fault }) => subset.includes(fault)) }, this.#changes)
+    ddmin(faults, stillFails, this.#hasBudget)
   }
 
-  #dropAsks(): void {
-    const { asks, ...others } = this.#recorded
-    fewest(asks, (some) => this.#breaks({ ...others, asks: some }, this.#changes), this.#mayTry)
+  #dropRequests(): void {
+    const { requests: asks, ...others } = this.#recorded
+    ddmin(asks, (subset) => this.#tryCandidate({ ...others, requests: subset }, this.#changes), this.#hasBudget)
   }
 
-  #calm(): void {
+  #simplifyScenario(): void {
     const tries: readonly (readonly [string, ScenarioChanges])[] = [
-      ['a calm network', { network: CALM }],
+      ['a calm network', { network: FAULT_FREE_NETWORK }],
       ['quick disks', { syncUs: [100, 200] }],
       ['timers on time', { timerLateUs: 0 }],
     ]
-    for (const [words, change] of tries) this.#try(words, change)
-    for (const [words, change] of this.#usualSettings()) this.#try(words, change)
+    for (const [label, change] of tries) this.#trySimplification(label, change)
+    for (const [label, change] of this.#settingResets()) this.#trySimplification(label, change)
   }
 
-  #try(words: string, change: ScenarioChanges): void {
-    if (this.#calmed.includes(words) || !this.#mayTry()) return
-    if (this.#breaks(this.#recorded, { ...this.#changes, ...change })) this.#calmed.push(words)
+  #trySimplification(label: string, change: ScenarioChanges): void {
+    if (this.#simplifications.includes(label) || !this.#hasBudget()) return
+    if (this.#tryCandidate(this.#recorded, { ...this.#changes, ...change })) this.#simplifications.push(label)
   }
 
-  /** Each setting that the seed has drawn otherwise, as people start. One at a time: each builds on what was changed before it. */
-  *#usualSettings(): Generator<readonly [string, ScenarioChanges]> {
+  /** Yields a reset to the default for each non-default setting. Lazy, since each candidate builds on those accepted before it. */
+  *#settingResets(): Generator<readonly [string, ScenarioChanges]> {
     const { mode, seed } = this.#options
-    const { settings: drawn, nodes } = drawTrial(mode, seed).scenario
-    for (const [name, usual] of Object.entries(defaultSettings(mode))) {
-      const settings = { ...drawn, ...this.#changes.settings, [name]: usual }
-      if (drawn[name] !== usual && (mode.refuse?.(settings, nodes.length) ?? null) === null) yield [`${name}=${usual}`, { settings }]
+    const { settings: drawn, nodes } = drawSimTest(mode, seed).scenario
+    for (const [name, defaultValue] of Object.entries(defaultSettings(mode))) {
+      const settings = { ...drawn, ...this.#changes.settings, [name]: defaultValue }
+      if (drawn[name] !== defaultValue && (mode.validateSettings?.(settings, nodes.length) ?? null) === null)
+        yield [`${name}=${defaultValue}`, { settings }]
     }
   }
 }
 
-function sizeOf({ deeds, asks }: Recording): Size {
-  return { faults: new Set(deeds.map(({ fault }) => fault)).size, asks: asks.length }
+function sizeOf({ actions, requests: asks }: SimRecording): RecordingSize {
+  return { faults: new Set(actions.map(({ fault }) => fault)).size, asks: asks.length }
 }

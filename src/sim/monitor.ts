@@ -1,7 +1,7 @@
-/** What watches a run: a mode's invariants. They see every step, every message that leaves, every sync and every crash. */
+/** The interface of a mode's invariant checker, which observes every step, sent message, fsync and crash of a simulated run. */
 import type { EndpointId, InspectQuery, Output, StepInput, Stream } from '../machine/contract.ts'
 
-/** A rule was broken. Ends the run; the seed is the proof. */
+/** A violated invariant. Ends the run, which its seed reproduces. */
 export class Violation extends Error {
   static override readonly name = 'Violation'
   readonly code = 'violation'
@@ -16,68 +16,68 @@ export interface NodeStep {
   readonly node: EndpointId
   readonly input: StepInput
   readonly output: Output
-  /** The machine's own answer to `inspect({ what: 'status' })` after the step; null for a monitor that does not watch it. */
+  /** The machine's status after the step; null unless the checker sets `needsStatus`. */
   readonly status: unknown
 }
 
-/** What the simulator knows of a node that the node itself may not. */
-export interface NodeTruth {
+/** The simulator's omniscient view of a node. */
+export interface SimNodeView {
   readonly id: EndpointId
   readonly state: 'up' | 'asleep' | 'down'
   /** The machine's status, null while down. */
   readonly status: unknown
-  /** This node's own copy of a key. */
+  /** Returns the node's local copy of a key. */
   peek(key: string): unknown
-  /** Its answer to any question; null while down. */
-  look(query: InspectQuery): unknown
+  /** Queries the machine. Returns null while the node is down. */
+  inspect(query: InspectQuery): unknown
 }
 
-/** Every method throws Violation when a rule is broken. */
-export interface Monitor {
-  /** Whether it wants each node's status after each step, which costs. Rows on a node's state are shown then. */
-  readonly watchesStatus: boolean
-  /** Before anything happens: how to ask a node, at any time. */
-  attach?(look: (node: EndpointId, query: InspectQuery) => unknown): void
-  /** Turns off the rules that stop a run before a wrong vote or answer leaves its node. A transcript is a lesson, and shows what follows from it. */
-  skipEarlyRules?(): void
-  stepped(step: NodeStep): void
-  /** A step of a helper process, such as a controller. Its `status` is null: `attach` gives a way to ask for it. */
-  helperStepped?(step: NodeStep): void
-  /** This message goes to the network now, past every gate. */
-  leaving(from: EndpointId, to: EndpointId, message: unknown): void
-  /** Records up to and including this position are on the disk for good. */
-  durable(node: EndpointId, stream: Stream, upTo: number): void
-  /** The process ended; what it held in memory is gone. */
-  crashed(node: EndpointId): void
-  /** The disk of a node that is down is gone. */
-  wiped?(node: EndpointId): void
-  /** Whether so many would still remember what they promised that the cluster can go on, were this disk lost as well. Left out: nobody can say. */
-  mayLose?(node: EndpointId): boolean
-  /** A node that lost its disk is as good as any other again. */
-  remembers?(node: EndpointId): boolean
-  /** Nobody counts on what this node promised: it may come back as if it had never been. */
-  mayForget?(node: EndpointId): boolean
-  /** Once settled, this node has everything that clients wrote. Left out: all have. */
-  keepsAll?(node: EndpointId): boolean
-  /** One line on a node, in columns. */
-  row(node: EndpointId, status: unknown): string
-  /** After all faults are gone: what is not yet as it should be, or null. */
-  unsettled(nodes: readonly NodeTruth[]): string | null
-  /** What happened how often, in the mode's own words, for the run's statistics. */
-  readonly marks: Readonly<Record<string, number>>
+/** Every method throws Violation if an invariant is broken. */
+export interface InvariantChecker {
+  /** Whether the checker needs each node's status after each step, which is expensive. Also enables status rows in the trace. */
+  readonly needsStatus: boolean
+  /** Called before the run, with a function that queries any node at any time. */
+  attach?(inspect: (node: EndpointId, query: InspectQuery) => unknown): void
+  /** Disables the checks that stop a run before a wrong vote or reply leaves its node, so that a transcript can show the consequences. */
+  skipEarlyChecks?(): void
+  onStep(step: NodeStep): void
+  /** Called after a step of a helper, such as a controller. `status` is null; use the function from `attach` to query it. */
+  onHelperStep?(step: NodeStep): void
+  /** Called when a message between nodes enters the network, after any durability barrier. */
+  onSend(from: EndpointId, to: EndpointId, message: unknown): void
+  /** Called when all records up to and including this position are durable. */
+  onDurable(node: EndpointId, stream: Stream, upTo: number): void
+  /** Called when a process ends and loses its memory. */
+  onCrash(node: EndpointId): void
+  /** Called when the disk of a stopped node is erased. */
+  onWipe?(node: EndpointId): void
+  /** Whether the cluster could still make progress if this node lost its disk too. If omitted, that is unknown. */
+  canLoseDisk?(node: EndpointId): boolean
+  /** Whether a node that lost its disk counts towards quorums again. */
+  hasRecoveredFromDiskLoss?(node: EndpointId): boolean
+  /** Whether nothing depends on this wiped node's earlier promises, so that it may restart as a new node. */
+  canRejoinAsNew?(node: EndpointId): boolean
+  /** Whether this node holds all data once the cluster has settled. Default: true. */
+  isFullReplica?(node: EndpointId): boolean
+  /** Formats a node's status as one trace row. */
+  formatStatus(node: EndpointId, status: unknown): string
+  /** Returns why the cluster has not yet settled after the faults, or null if it has. */
+  unsettledReason(nodes: readonly SimNodeView[]): string | null
+  /** Mode-specific event counts, for the run's statistics. */
+  readonly counters: Readonly<Record<string, number>>
 }
 
-/** For a mode without invariants of its own. */
-export function plainMonitor(): Monitor {
-  const nothing = (): void => undefined
+/** The checker for a mode without invariants of its own. */
+export function createNoopChecker(): InvariantChecker {
+  const noop = (): void => undefined
   return {
-    watchesStatus: true,
-    stepped: nothing,
-    leaving: nothing,
-    durable: nothing,
-    crashed: nothing,
-    row: (node, status) => `${node} ${JSON.stringify(status)}`,
-    unsettled: (nodes) => nodes.find((node) => node.state !== 'up')?.id ?? null,
-    marks: {},
+    needsStatus: true,
+    onStep: noop,
+    onSend: noop,
+    onDurable: noop,
+    onCrash: noop,
+    formatStatus: (node, status) => `${node} ${JSON.stringify(status)}`,
+    unsettledReason: (nodes) => nodes.find((node) => node.state !== 'up')?.id ?? null,
+    counters: {},
   }
 }

@@ -1,42 +1,42 @@
-/** Runs every known-bad variant of a mode until something catches it: the scenario of its own, where it has one, or random seeds. */
-import { type Shard, shardOf } from '../machine/shard.ts'
+/** Runs every known-bad variant of a mode until it is caught, by its directed scenario if it has one, or by random seeds. */
+import { type CiSlice, ciSliceOf } from '../machine/shard.ts'
 import type { Mode } from '../modes/mode.ts'
-import { hasScenario, playScenario } from './directed/scenarios.ts'
+import { hasDirectedScenario, runDirectedScenario } from './directed/scenarios.ts'
 import { runSeeds, type SeedRange } from './runner.ts'
 
-export interface MutantsOptions extends Pick<SeedRange, 'from' | 'to' | 'jobs' | 'workerFile'> {
+export interface VariantRunOptions extends Pick<SeedRange, 'from' | 'to' | 'jobs' | 'workerFile'> {
   readonly mode: Mode
-  /** Only this part of the variants. */
-  readonly shard?: Shard
-  onMutant?(mutant: Mutant): void
+  /** The CI slice of the variants to run. */
+  readonly shard?: CiSlice
+  onVariant?(result: VariantResult): void
 }
 
-export interface Mutant {
+export interface VariantResult {
   readonly name: string
-  /** The rule that was seen to break; null: it escaped. */
+  /** The invariant that was violated; null if the variant was not caught. */
   readonly caughtBy: string | null
-  /** The first seed that caught it; null where a scenario of its own did. */
+  /** The first random seed that caught the variant; null if a directed scenario did, or nothing. */
   readonly seed: number | null
-  /** How many seeds it took, that one included, or all of them. */
+  /** Number of seeds that ran, up to and including the one that caught the variant. */
   readonly seeds: number
 }
 
-/** Seeds of a scenario that leads straight to the moment. */
+/** Number of seeds to try with a directed scenario. */
 const SCENARIO_SEEDS = 8
 
-/** Variants in the order of the mode's list. */
-export async function runMutants(options: MutantsOptions): Promise<readonly Mutant[]> {
-  const mutants: Mutant[] = []
-  for (const { name } of shardOf(options.mode.bugs, options.shard)) {
-    const mutant = await runMutant(options, name)
-    mutants.push(mutant)
-    options.onMutant?.(mutant)
+/** Returns the results in the order of `Mode.bugs`. */
+export async function runKnownBadVariants(options: VariantRunOptions): Promise<readonly VariantResult[]> {
+  const results: VariantResult[] = []
+  for (const { name } of ciSliceOf(options.mode.bugs, options.shard)) {
+    const result = await runVariant(options, name)
+    results.push(result)
+    options.onVariant?.(result)
   }
-  return mutants
+  return results
 }
 
-async function runMutant({ mode, from, to, jobs, workerFile }: MutantsOptions, name: string): Promise<Mutant> {
-  const directed = hasScenario(mode.name, name) ? scenarioOf(mode, name) : null
+async function runVariant({ mode, from, to, jobs, workerFile }: VariantRunOptions, name: string): Promise<VariantResult> {
+  const directed = hasDirectedScenario(mode.name, name) ? tryDirectedScenario(mode, name) : null
   if (directed !== null) return directed
   const range = { mode, from, to, bug: name, maxInvalid: 1 }
   const { invalid, done } = await runSeeds({
@@ -44,16 +44,16 @@ async function runMutant({ mode, from, to, jobs, workerFile }: MutantsOptions, n
     ...(jobs !== undefined && { jobs }),
     ...(workerFile !== undefined && { workerFile }),
   })
-  // Seeds are handed out in order, and those under way are finished: none before the first invalid one is left out.
+  // Seeds are dispatched in order and always finished, so no seed before the first invalid one is skipped.
   const [first] = invalid
   if (first?.violation === undefined) return { name, caughtBy: null, seed: null, seeds: done }
   return { name, caughtBy: first.violation.invariant, seed: first.seed, seeds: first.seed - from + 1 }
 }
 
-/** It goes first: random seeds would run to the last, and mostly for nothing. */
-function scenarioOf(mode: Mode, name: string): Mutant | null {
+/** Runs before the random seeds, which would rarely catch such a variant. */
+function tryDirectedScenario(mode: Mode, name: string): VariantResult | null {
   for (let seed = 1; seed <= SCENARIO_SEEDS; seed++) {
-    const violation = playScenario(mode.name, name, seed)
+    const violation = runDirectedScenario(mode.name, name, seed)
     if (violation !== null) return { name, caughtBy: violation.invariant, seed: null, seeds: seed }
   }
   return null

@@ -1,38 +1,34 @@
-/** What must hold at every moment in primary mode, judged from outside: by what the servers and the monitor say after each step. */
+/** Invariants of primary mode, checked after every simulated step from the statuses of the servers and monitors. */
 import type { EndpointId, Input, InspectQuery } from '../machine/contract.ts'
 import type { MonitorStatus } from '../modes/primary/appointing.ts'
-import type { ServerStatus } from '../modes/primary/inspect.ts'
+import type { PrimaryNodeStatus } from '../modes/primary/inspect.ts'
 import { MONITOR } from '../modes/primary/monitor-ids.ts'
-import { readMonitor, readStatus } from '../modes/primary/view.ts'
-import { type Monitor, type NodeStep, type NodeTruth, Violation } from './monitor.ts'
+import { asMonitorStatus, asPrimaryNodeStatus } from '../modes/primary/view.ts'
+import { type InvariantChecker, type NodeStep, type SimNodeView, Violation } from './monitor.ts'
 
-export class PrimaryMonitor implements Monitor {
-  readonly watchesStatus = true
+export class PrimaryInvariantChecker implements InvariantChecker {
+  readonly needsStatus = true
   readonly #servers: readonly EndpointId[]
   readonly #primaries = new Map<number, EndpointId>()
-  /** By epoch and entry: the digest of the log up to there. */
-  readonly #digests = new Map<string, string>()
-  /** By the same: of the store that comes of it. */
-  readonly #stores = new Map<string, string>()
-  readonly #statuses = new Map<EndpointId, ServerStatus>()
-  #copies = 0
-  /** By epoch: the role map, as text. */
+  readonly #logDigests = new Map<string, string>()
+  readonly #storeDigests = new Map<string, string>()
+  readonly #statuses = new Map<EndpointId, PrimaryNodeStatus>()
+  #discardCount = 0
   readonly #maps = new Map<number, string>()
-  /** By server: the highest entry that it ever had on its disk. */
   readonly #everDurable = new Map<EndpointId, number>()
-  /** By server: what it must still have after a crash. Not set from the arrival of a snapshot on, which replaces the log, until the next start. */
+  /**
+   * The index that each server must recover after a crash. Unset from the arrival of a snapshot, which replaces the log, until the next
+   * start.
+   */
   readonly #mustRecover = new Map<EndpointId, number>()
-  /** The last entry for which any client was told that its write is done, and the epoch in which it was written. */
-  #answered = 0
-  #answeredEpoch = 0
-  /** The newest epoch that any server knows. */
-  #newestKnown = 0
-  /** The newest epoch in which a server answers as the primary. */
-  #newest = 0
+  /** The highest index acknowledged to any client. */
+  #acknowledgedIndex = 0
+  #acknowledgedEpoch = 0
+  #newestKnownEpoch = 0
+  #newestServingEpoch = 0
 
   readonly #monitors: readonly EndpointId[]
-  #look: (node: EndpointId, query: InspectQuery) => unknown = () => null
-  /** They have lost their disks. */
+  #inspect: (node: EndpointId, query: InspectQuery) => unknown = () => null
   readonly #wiped = new Set<EndpointId>()
 
   readonly #isSync: boolean
@@ -43,82 +39,84 @@ export class PrimaryMonitor implements Monitor {
     this.#monitors = monitors
   }
 
-  attach(look: (node: EndpointId, query: InspectQuery) => unknown): void {
-    this.#look = look
+  attach(inspect: (node: EndpointId, query: InspectQuery) => unknown): void {
+    this.#inspect = inspect
   }
 
-  get marks(): Readonly<Record<string, number>> {
-    return { primaries: this.#primaries.size, copies: this.#copies }
+  get counters(): Readonly<Record<string, number>> {
+    return { primaries: this.#primaries.size, copies: this.#discardCount }
   }
 
-  stepped({ node, input, output, status }: NodeStep): void {
-    const now = readStatus(status)
+  onStep({ node, input, output, status }: NodeStep): void {
+    const now = asPrimaryNodeStatus(status)
     if (now === null) return
     const before = this.#statuses.get(node)
     this.#statuses.set(node, now)
     const discards = output.events.some(({ type }) => type === 'discarded')
-    if (discards) this.#copies++
-    if (now.epoch !== before?.epoch) this.#learnsMap(node, now, before)
-    if (now.serves) this.#serves(node, now, before)
-    this.#keepsLog(node, now, before, input.inputs.some(isSnapshotChunk))
+    if (discards) this.#discardCount++
+    if (now.epoch !== before?.epoch) this.#checkRoleMap(node, now, before)
+    if (now.serves) this.#checkServingPrimary(node, now, before)
+    this.#checkDurability(node, now, before, input.inputs.some(isSnapshotChunk))
     if (before !== undefined && now.last < before.last && !discards)
       throw new Violation('log only grows', `the log of ${node} went from ${before.last} entries to ${now.last}, and it discarded none`)
-    if (now.settled > (before?.settled ?? 0)) this.#settles(node, now)
-    if (now.answered > this.#answered) {
+    if (now.settled > (before?.settled ?? 0)) this.#checkCommit(node, now)
+    if (now.answered > this.#acknowledgedIndex) {
       if (now.role === 'primary' && now.answered > now.settled)
         throw new Violation('replicated before answered', `${node} answered entry ${now.answered}, and ${now.settled} are settled`)
-      this.#answered = now.answered
-      this.#answeredEpoch = epochAt(now, now.answered) ?? this.#answeredEpoch
+      this.#acknowledgedIndex = now.answered
+      this.#acknowledgedEpoch = epochAt(now, now.answered) ?? this.#acknowledgedEpoch
     }
-    this.#isOneLog(node, now)
+    this.#checkLogMatching(node, now)
     if (now.discardedAnswered > 0)
       throw new Violation('nothing answered is given up', `${node} gave up ${now.discardedAnswered} entries that it had answered`)
   }
 
-  /** Once a decision of the monitor is stored, every server that it would let take over has every acknowledged write. */
-  helperStepped({ node, input }: NodeStep): void {
+  /** Once a monitor's decision is durable, every server in its in-sync set must have every acknowledged write. */
+  onHelperStep({ node, input }: NodeStep): void {
     if (!this.#isSync || !input.inputs.some(({ kind }) => kind === 'stored')) return
-    const said = readMonitor(this.#look(node, { what: 'status' }))
-    if (said === null || !said.isSafe || said.epoch < this.#newestKnown) return
-    for (const id of said.whole) {
+    const reported = asMonitorStatus(this.#inspect(node, { what: 'status' }))
+    if (reported === null || !reported.isSafe || reported.epoch < this.#newestKnownEpoch) return
+    for (const id of reported.whole) {
       const status = this.#statuses.get(id)
-      if (status !== undefined && !status.lost && !this.#hasAnswered(status))
-        throw new Violation('candidates are whole', `${node} would let ${id} take over, which lacks the answered entry ${this.#answered}`)
+      if (status !== undefined && !status.lost && !this.#hasAcknowledgedWrites(status))
+        throw new Violation(
+          'candidates are whole',
+          `${node} would let ${id} take over, which lacks the answered entry ${this.#acknowledgedIndex}`,
+        )
     }
   }
 
-  wiped(node: EndpointId): void {
+  onWipe(node: EndpointId): void {
     this.#wiped.add(node)
     this.#mustRecover.delete(node)
   }
 
   /**
-   * Another one has to be left that the monitor knows to have every write: without one it rightly appoints nobody, for ever. One that is down, does not
-   * keep up with the primary, or has not been heard just now may be taken out a moment later, before the monitor knows of the loss. And a monitor
-   * that crashes forgets what it has not kept safe yet.
+   * A server may be wiped only if the monitor durably knows of another in-sync server; otherwise it would correctly never appoint a
+   * primary. A server that is down, lagging or suspected does not count, as it may be removed before the monitor learns of the wipe.
    */
-  mayLose(node: EndpointId): boolean {
+  canLoseDisk(node: EndpointId): boolean {
     if (this.#monitors.includes(node)) return true
     const newest = Math.max(0, ...[...this.#statuses.values()].map(({ role, last }) => (role === 'primary' ? last : 0)))
     const keepsUp = (other: EndpointId): boolean => (this.#statuses.get(other)?.last ?? -1) >= newest
-    const { whole = [], quiet = [], isSafe = false } = this.#decides() ?? {}
+    const { whole = [], quiet = [], isSafe = false } = this.#activeMonitorStatus() ?? {}
     if (!isSafe) return false
     return whole.some(
-      (other) => other !== node && keepsUp(other) && !quiet.includes(other) && (!this.#wiped.has(other) || this.remembers(other)),
+      (other) =>
+        other !== node && keepsUp(other) && !quiet.includes(other) && (!this.#wiped.has(other) || this.hasRecoveredFromDiskLoss(other)),
     )
   }
 
-  /** What the monitor which decides knows. */
-  #decides(): MonitorStatus | undefined {
-    const said = this.#monitors.flatMap((id) => readMonitor(this.#look(id, { what: 'status' })) ?? [])
-    return said.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)[0]
+  #activeMonitorStatus(): MonitorStatus | undefined {
+    const reported = this.#monitors.flatMap((id) => asMonitorStatus(this.#inspect(id, { what: 'status' })) ?? [])
+    return reported.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)[0]
   }
 
-  /** An epoch has one role map, also across a monitor that lost its disk. */
-  #learnsMap(node: EndpointId, { epoch, map, role }: ServerStatus, before: ServerStatus | undefined): void {
+  /** Each epoch must have exactly one role map, even across a monitor's disk loss. */
+  #checkRoleMap(node: EndpointId, { epoch, map, role }: PrimaryNodeStatus, before: PrimaryNodeStatus | undefined): void {
     if (before !== undefined && epoch < before.epoch)
       throw new Violation('monotonic epoch', `${node} went from epoch ${before.epoch} to ${epoch}`)
-    this.#newestKnown = Math.max(this.#newestKnown, epoch)
+    this.#newestKnownEpoch = Math.max(this.#newestKnownEpoch, epoch)
     if (role === 'primary') this.#primaries.set(epoch, node)
     const text = `${map.primary ?? 'nobody'} with ${map.backups.join(' ') || 'no backup'}`
     const first = this.#maps.get(epoch) ?? text
@@ -126,35 +124,43 @@ export class PrimaryMonitor implements Monitor {
     if (first !== text) throw new Violation('one primary an epoch', `epoch ${epoch} has two role maps: ${first}, and ${text}`)
   }
 
-  /** Whoever serves has every write that a client was told is done, and no lease runs beside a later primary. */
-  #serves(node: EndpointId, now: ServerStatus, before: ServerStatus | undefined): void {
+  /** A serving primary must have every acknowledged write, and no lease may overlap a later primary. */
+  #checkServingPrimary(node: EndpointId, now: PrimaryNodeStatus, before: PrimaryNodeStatus | undefined): void {
     const { epoch, last, leaseMs, map, life } = now
-    this.#newest = Math.max(this.#newest, epoch)
+    this.#newestServingEpoch = Math.max(this.#newestServingEpoch, epoch)
     if (now.lost || map.primary !== node || map.life !== life)
       throw new Violation('appointed incarnation', `${node} serves in incarnation ${life}, which the map of epoch ${epoch} does not name`)
-    if (leaseMs !== null && epoch < this.#newest)
-      throw new Violation('lease', `${node} serves under a lease in epoch ${epoch}, and epoch ${this.#newest} has another primary`)
-    if (epoch === this.#newest && (before?.serves !== true || before.epoch < epoch) && !this.#hasAnswered(now))
+    if (leaseMs !== null && epoch < this.#newestServingEpoch)
+      throw new Violation(
+        'lease',
+        `${node} serves under a lease in epoch ${epoch}, and epoch ${this.#newestServingEpoch} has another primary`,
+      )
+    if (epoch === this.#newestServingEpoch && (before?.serves !== true || before.epoch < epoch) && !this.#hasAcknowledgedWrites(now))
       throw new Violation(
         'the primary is whole',
-        `${node} is the primary of epoch ${epoch} with ${last} entries, and lacks the answered entry ${this.#answered} of epoch ${this.#answeredEpoch}`,
+        `${node} is the primary of epoch ${epoch} with ${last} entries, and lacks the answered entry ${this.#acknowledgedIndex} of epoch ${this.#acknowledgedEpoch}`,
       )
   }
 
-  #hasAnswered(status: ServerStatus): boolean {
-    if (status.last < this.#answered || status.lastEpoch < this.#answeredEpoch) return false
-    return (epochAt(status, this.#answered) ?? this.#answeredEpoch) === this.#answeredEpoch
+  #hasAcknowledgedWrites(status: PrimaryNodeStatus): boolean {
+    if (status.last < this.#acknowledgedIndex || status.lastEpoch < this.#acknowledgedEpoch) return false
+    return (epochAt(status, this.#acknowledgedIndex) ?? this.#acknowledgedEpoch) === this.#acknowledgedEpoch
   }
 
-  /** Under replication=sync an entry is settled only once the primary and all its backups have synced it. */
-  #settles(node: EndpointId, { settled, map }: ServerStatus): void {
+  /** Under `replication=sync` an entry may be committed only once the primary and all its backups have synced it. */
+  #checkCommit(node: EndpointId, { settled, map }: PrimaryNodeStatus): void {
     const late = this.#isSync ? [node, ...map.backups].find((id) => (this.#everDurable.get(id) ?? 0) < settled) : undefined
     if (late !== undefined)
       throw new Violation('replicated before answered', `${node} takes entry ${settled} as settled, which ${late} has never synced`)
   }
 
-  /** What a server reported as synced is there after a crash. */
-  #keepsLog(node: EndpointId, { last, durable }: ServerStatus, before: ServerStatus | undefined, getsSnapshot: boolean): void {
+  /** Entries that a server reported as synced must survive a crash. */
+  #checkDurability(
+    node: EndpointId,
+    { last, durable }: PrimaryNodeStatus,
+    before: PrimaryNodeStatus | undefined,
+    getsSnapshot: boolean,
+  ): void {
     this.#everDurable.set(node, Math.max(durable, this.#everDurable.get(node) ?? 0))
     const needed = this.#mustRecover.get(node)
     if (getsSnapshot) this.#mustRecover.delete(node)
@@ -163,40 +169,45 @@ export class PrimaryMonitor implements Monitor {
     else if (before === undefined || needed !== undefined) this.#mustRecover.set(node, durable)
   }
 
-  remembers(node: EndpointId): boolean {
+  hasRecoveredFromDiskLoss(node: EndpointId): boolean {
     const status = this.#statuses.get(node)
-    return status !== undefined && !status.lost && (status.role === 'backup' || status.role === 'primary') && status.last >= this.#answered
+    return (
+      status !== undefined &&
+      !status.lost &&
+      (status.role === 'backup' || status.role === 'primary') &&
+      status.last >= this.#acknowledgedIndex
+    )
   }
 
-  /** An epoch has one log: up to an entry of it all are the same, and so are the stores that come of them. */
-  #isOneLog(node: EndpointId, { last, lastEpoch, digest, sessionDigest }: ServerStatus): void {
+  /** All logs must agree at a given epoch and index, and so must the stores built from them. */
+  #checkLogMatching(node: EndpointId, { last, lastEpoch, digest, sessionDigest }: PrimaryNodeStatus): void {
     const name = `${lastEpoch} ${last}`
-    const known = this.#digests.get(name) ?? digest
-    this.#digests.set(name, known)
-    if (known !== digest) throw new Violation('one log an epoch', `entry ${last} of epoch ${lastEpoch} on ${node} ends another log`)
-    const store = this.#stores.get(name) ?? sessionDigest
-    this.#stores.set(name, store)
+    const firstDigest = this.#logDigests.get(name) ?? digest
+    this.#logDigests.set(name, firstDigest)
+    if (firstDigest !== digest) throw new Violation('one log an epoch', `entry ${last} of epoch ${lastEpoch} on ${node} ends another log`)
+    const store = this.#storeDigests.get(name) ?? sessionDigest
+    this.#storeDigests.set(name, store)
     if (store !== sessionDigest) throw new Violation('equal stores', `${node} has the log of others up to entry ${last}, and another store`)
   }
 
-  leaving(): void {}
+  onSend(): void {}
 
-  durable(): void {}
+  onDurable(): void {}
 
-  crashed(node: EndpointId): void {
+  onCrash(node: EndpointId): void {
     this.#statuses.delete(node)
   }
 
-  row(node: EndpointId, status: unknown): string {
-    const said = readStatus(status)
-    if (said === null) return `${node} –`
-    const { role, epoch, last, lastEpoch, durable, settled, map, lost } = said
+  formatStatus(node: EndpointId, status: unknown): string {
+    const reported = asPrimaryNodeStatus(status)
+    if (reported === null) return `${node} –`
+    const { role, epoch, last, lastEpoch, durable, settled, map, lost } = reported
     const log = `last ${last} of ${lastEpoch}, on disk ${durable}${role === 'primary' ? `, settled ${settled}` : ''}`
     return `${node} ${role.padEnd(8)} e${epoch} ${log} | ${map.primary ?? '–'} with ${map.backups.join(' ') || 'nobody'}${lost ? ' lost' : ''}`
   }
 
-  unsettled(nodes: readonly NodeTruth[]): string | null {
-    const statuses = nodes.map(({ id, status }) => [id, readStatus(status)] as const)
+  unsettledReason(nodes: readonly SimNodeView[]): string | null {
+    const statuses = nodes.map(({ id, status }) => [id, asPrimaryNodeStatus(status)] as const)
     const [, primary] = statuses.find(([, status]) => status?.role === 'primary' && status.serves) ?? []
     if (primary == null) return 'nobody is the primary'
     if (primary.map.backups.length < this.#servers.length - 1) return `only ${primary.map.backups.join(' ') || 'the primary'} counts`
@@ -209,8 +220,8 @@ function isSnapshotChunk(input: Input): boolean {
   return input.kind === 'message' && (input.message as { readonly type?: unknown } | null)?.type === 'state'
 }
 
-/** Null for an entry that is not among the newest, of which alone a status has the epochs. */
-function epochAt({ tail, last }: ServerStatus, index: number): number | null {
+/** Returns null for an entry older than the tail whose epochs a status includes. */
+function epochAt({ tail, last }: PrimaryNodeStatus, index: number): number | null {
   let first = last + 1
   for (const [epoch, count] of tail.toReversed()) {
     first -= count

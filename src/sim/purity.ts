@@ -1,4 +1,4 @@
-/** While machines step, whatever would make a run unrepeatable throws: clocks, global randomness, timers. */
+/** Makes the nondeterministic globals (clocks, randomness, timers) throw while machines run. */
 
 const FORBIDDEN_FUNCTIONS = ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'fetch', 'requestAnimationFrame'] as const
 
@@ -28,7 +28,7 @@ const REPLACED: readonly Replacement[] = [
   ...FORBIDDEN_FUNCTIONS.map((name) => ({ owner: globalThis, name })),
 ]
 
-/** A Date that still answers `instanceof` but can neither be made nor asked for now. */
+/** Returns a Date that supports `instanceof`, but throws when constructed or asked for the time. */
 function forbiddenDate(real: DateConstructor): DateConstructor {
   const refuse = forbidden('Date')
   return new Proxy(real, {
@@ -38,7 +38,7 @@ function forbiddenDate(real: DateConstructor): DateConstructor {
   })
 }
 
-/** Runs synchronous work with the impure globals replaced, and puts them back whatever happens. */
+/** Runs synchronous work with the nondeterministic globals replaced, and always restores them. */
 export function withPureGlobals<T>(work: () => T): T {
   const undo: (() => void)[] = []
   const replace = (owner: object, name: string, value: unknown): void => {
@@ -56,6 +56,6 @@ export function withPureGlobals<T>(work: () => T): T {
     }
     return work()
   } finally {
-    for (const put of undo.reverse()) put()
+    for (const restore of undo.reverse()) restore()
   }
 }

@@ -1,58 +1,66 @@
-/** The rules for what one node tells clients of their writes and membership changes: "certainly not" and "done" are both true. */
+/**
+ * Invariants on one node's replies to clients: a definitely refused write is never appended, and a change reported as done is committed.
+ */
 import type { Membership } from '../modes/raft/membership.ts'
-import type { ChangeQuestion } from '../modes/raft/messages.ts'
+import type { MembershipRequest } from '../modes/raft/messages.ts'
 import { Violation } from './monitor.ts'
-import type { MemberRules } from './raft-members.ts'
+import type { MembershipInvariants } from './raft-members.ts'
 import type { RaftStep } from './raft-step.ts'
 
-export class AnswerRules {
-  readonly #members: MemberRules
-  /** By client, request and attempt. Both fates outlast a restart, as the copies in the network do. */
+export class ClientReplyInvariants {
+  readonly #members: MembershipInvariants
+  /**
+   * The outcome of each attempt, by client, request and attempt number. Kept across restarts, since duplicates in the network survive them.
+   */
   readonly #attempts = new Map<string, 'appended' | 'refused'>()
 
-  constructor(members: MemberRules) {
+  constructor(members: MembershipInvariants) {
     this.#members = members
   }
 
-  stepped(step: RaftStep): void {
-    if (step.after.role === 'leader') this.#appends(step)
-    for (const { peer, message } of step.said) {
-      if (message.type === 'refusal' && message.definite) this.#decides(step, `${peer} ${message.request} ${message.attempt}`, 'refused')
-      if (message.type === 'change-reply' && message.state === 'done') this.#saysDone(step, message.request)
+  checkStep(step: RaftStep): void {
+    if (step.after.role === 'leader') this.#recordAppends(step)
+    for (const { peer, message } of step.sent) {
+      if (message.type === 'refusal' && message.definite)
+        this.#recordOutcome(step, `${peer} ${message.request} ${message.attempt}`, 'refused')
+      if (message.type === 'change-reply' && message.state === 'done') this.#checkChangeDone(step, message.request)
     }
   }
 
-  #appends(step: RaftStep): void {
+  #recordAppends(step: RaftStep): void {
     for (const { term, command } of step.appended) {
       if (term !== step.after.term || command.kind !== 'write') continue
-      const attempts = step.heard.flatMap(({ peer, message }) =>
+      const attempts = step.received.flatMap(({ peer, message }) =>
         message.type === 'write' && message.session === command.session ? [`${peer} ${message.request} ${message.attempt}`] : [],
       )
-      // Of several attempts in one step, the entry does not say which one it came from.
+      // If several attempts arrived in one step, the entry cannot be attributed to one of them.
       const [attempt, other] = new Set(attempts)
-      if (attempt !== undefined && other === undefined) this.#decides(step, attempt, 'appended')
+      if (attempt !== undefined && other === undefined) this.#recordOutcome(step, attempt, 'appended')
     }
   }
 
-  #decides({ id }: RaftStep, attempt: string, fate: 'appended' | 'refused'): void {
-    if ((this.#attempts.get(attempt) ?? fate) !== fate) {
+  #recordOutcome({ id }: RaftStep, attempt: string, outcome: 'appended' | 'refused'): void {
+    if ((this.#attempts.get(attempt) ?? outcome) !== outcome) {
       throw new Violation('refused for certain', `${id} has a write in its log, and told the client that it certainly did not happen`)
     }
-    this.#attempts.set(attempt, fate)
+    this.#attempts.set(attempt, outcome)
   }
 
-  #saysDone({ id, heard, after, before, log }: RaftStep, request: string): void {
-    const ask = heard.find(({ message }) => message.type === 'change' && message.request === request)?.message
-    if (ask?.type !== 'change' || ask.f === 'transfer') return
+  #checkChangeDone({ id, received, after, before, log }: RaftStep, request: string): void {
+    const change = received.find(({ message }) => message.type === 'change' && message.request === request)?.message
+    if (change?.type !== 'change' || change.f === 'transfer') return
     const committed = [before?.commit ?? 0, after.commit].map((index) =>
-      this.#members.inForce(log.entries[index - 1] ?? { membership: null }),
+      this.#members.configurationOf(log.entries[index - 1] ?? { membership: null }),
     )
-    if (committed.some((membership) => fulfils(membership, ask))) return
-    throw new Violation('membership', `${id} says that ${ask.f} ${ask.node} is done, but it has committed ${committed[1]?.words}`)
+    if (committed.some((membership) => satisfiesRequest(membership, change))) return
+    throw new Violation(
+      'membership',
+      `${id} says that ${change.f} ${change.node} is done, but it has committed ${committed[1]?.description}`,
+    )
   }
 }
 
-function fulfils(membership: Membership, { f, node, standby }: ChangeQuestion): boolean {
+function satisfiesRequest(membership: Membership, { f, node, standby }: MembershipRequest): boolean {
   if (membership.isJoint) return false
   if (f === 'leave' || f === 'remove') return !membership.has(node)
   return membership.voters.includes(node) || (standby && membership.standbys.includes(node))

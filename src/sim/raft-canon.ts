@@ -1,32 +1,32 @@
-/** What the cluster as a whole has done, whatever any node remembers: leaders by term, entries by term and index, the committed list. */
+/** Ghost state for Raft's invariants: the cluster's global history of leaders, votes, entries and commits, whatever any node remembers. */
 import type { EndpointId } from '../machine/contract.ts'
 import type { Membership } from '../modes/raft/membership.ts'
-import type { About } from '../modes/raft/snapshot.ts'
+import type { SnapshotMetadata } from '../modes/raft/snapshot.ts'
 import { Violation } from './monitor.ts'
-import type { LogModel, ModelEntry } from './raft-log-model.ts'
+import type { ModelEntry, RaftLogModel } from './raft-log-model.ts'
 
-/** Terms and indexes of one run stay far below this, so that both fit one number. */
-const INDEXES = 2 ** 24
+/** Terms and indexes in a run stay far below this, so that both can be packed into one number. */
+const MAX_INDEX = 2 ** 24
 
-export class RaftCanon {
-  /** Term to the one life of the one node that led it. */
+export class RaftGhostState {
+  /** The node and incarnation that led each term. */
   readonly #leaders = new Map<number, string>()
-  /** Term and index to the hash of the log up to there. */
+  /** The log digest for each term and index. */
   readonly #digests = new Map<number, number>()
-  /** How many entries are applied to the hash of the session table then. */
+  /** The session table's digest, by applied index. */
   readonly #sessions = new Map<number, string>()
-  /** Last entry to the hash of a snapshot up to there. */
+  /** The hash of each snapshot, by its last index. */
   readonly #snapshots = new Map<number, string>()
-  /** Term to its leader's log, as hashes: it only grows while the term lasts. */
-  readonly #led = new Map<number, number[]>()
+  /** The entry digests of each term's leader. A leader's log only grows during its term. */
+  readonly #leaderLogs = new Map<number, number[]>()
   readonly #committed: (ModelEntry & { readonly inTerm: number })[] = []
   #configurations = 0
   #newestTerm = 0
-  /** Who voted for whom: `voter/term`. Only votes that left count, and a leader's own. */
+  /** The candidate voted for, keyed by `voter/term`. Records only votes that were sent, and a leader's own vote. */
   readonly #votes = new Map<string, EndpointId>()
 
-  /** How many were committed, after the first. */
-  get configurations(): number {
+  /** Number of committed configurations, not counting the initial one. */
+  get configurationCount(): number {
     return this.#configurations
   }
 
@@ -34,25 +34,25 @@ export class RaftCanon {
     return this.#committed.length
   }
 
-  /** Up to this entry, or as far as there are any. */
-  readonly upTo = (index: number): readonly ModelEntry[] => this.#committed.slice(0, index)
+  /** Returns the committed entries up to `index`, or all of them if fewer are committed. */
+  readonly committedUpTo = (index: number): readonly ModelEntry[] => this.#committed.slice(0, index)
 
-  /** Equal logs come to equal stores (§5.4.3), which give equal snapshots. */
-  snapshots(node: EndpointId, { index, hash }: About): void {
-    const known = this.#snapshots.get(index)
-    if (known !== undefined && known !== hash) {
+  /** Checks that snapshots at the same index are identical, as State Machine Safety implies (Raft paper §5.4.3). */
+  recordSnapshot(node: EndpointId, { index, hash }: SnapshotMetadata): void {
+    const recorded = this.#snapshots.get(index)
+    if (recorded !== undefined && recorded !== hash) {
       throw new Violation('equal stores', `the snapshot of ${node} up to entry ${index} differs from that of another node`)
     }
     this.#snapshots.set(index, hash)
   }
 
-  /** The newest that is committed; null: the logs have none yet. */
+  /** The newest committed configuration; null if none has been committed. */
   get membership(): Membership | null {
     return this.#committed.at(-1)?.membership ?? null
   }
 
-  /** Entries up to which somebody took a snapshot. */
-  get stores(): number {
+  /** Number of distinct indexes at which a snapshot was taken. */
+  get snapshotCount(): number {
     return this.#snapshots.size
   }
 
@@ -61,21 +61,24 @@ export class RaftCanon {
     return this.#newestTerm
   }
 
-  get terms(): number {
+  get termCount(): number {
     return this.#leaders.size
   }
 
-  /** Election safety (§5.2): at most one leader in a term, ever; a restarted one is another. True if it is new. */
-  leads(node: EndpointId, life: number, term: number, voter: string = node): boolean {
-    const name = `${node}, life ${life}`
-    const known = this.#leaders.get(term)
-    if (known === undefined) {
+  /**
+   * Election Safety (Raft paper §5.2): at most one leader per term, where a restarted node counts as another. Returns true for a new
+   * leader.
+   */
+  recordLeader(node: EndpointId, incarnation: number, term: number, voter: string = node): boolean {
+    const name = `${node}, life ${incarnation}`
+    const recorded = this.#leaders.get(term)
+    if (recorded === undefined) {
       this.#leaders.set(term, name)
       this.#newestTerm = Math.max(this.#newestTerm, term)
-      this.votes(voter, term, node)
+      this.recordVote(voter, term, node)
       return true
     }
-    if (known !== name) throw new Violation('election safety', `term ${term} has two leaders: ${known} and ${name}`)
+    if (recorded !== name) throw new Violation('election safety', `term ${term} has two leaders: ${recorded} and ${name}`)
     return false
   }
 
@@ -83,8 +86,8 @@ export class RaftCanon {
     return this.#leaders.get(term)?.split(',')[0] ?? null
   }
 
-  /** Lease reads (dissertation §6.4.1): who answers without asking the others must be the newest leader, in true time. */
-  readsAlone(node: EndpointId, term: number): void {
+  /** A node that serves a lease read must be the newest leader in real time (Raft dissertation §6.4.1). */
+  checkLeaseRead(node: EndpointId, term: number): void {
     const newest = this.#newestTerm
     if (newest > term) {
       throw new Violation(
@@ -94,49 +97,48 @@ export class RaftCanon {
     }
   }
 
-  /** Equal logs leave equal session tables (dissertation §6.3): the same requests known, the same answers, the same order of expiry. */
-  remembers(node: EndpointId, applied: number, sessions: string): void {
-    const known = this.#sessions.get(applied)
-    if (known !== undefined && known !== sessions) {
+  /** Checks that equal logs give equal session tables: the same requests, responses and expiry order (Raft dissertation §6.3). */
+  recordSessions(node: EndpointId, applied: number, sessions: string): void {
+    const recorded = this.#sessions.get(applied)
+    if (recorded !== undefined && recorded !== sessions) {
       throw new Violation('equal sessions', `after entry ${applied} the sessions of ${node} differ from those of another node`)
     }
     this.#sessions.set(applied, sessions)
   }
 
-  /** The leader of a term has this log now. */
-  leadsWith(term: number, log: LogModel): void {
-    const known = this.#led.get(term) ?? []
-    for (const { digest } of log.entries.slice(known.length)) known.push(digest)
-    this.#led.set(term, known)
+  recordLeaderLog(term: number, log: RaftLogModel): void {
+    const recorded = this.#leaderLogs.get(term) ?? []
+    for (const { digest } of log.entries.slice(recorded.length)) recorded.push(digest)
+    this.#leaderLogs.set(term, recorded)
   }
 
-  /** Whether a log with this hash at an index is the log of the term's leader up to there. */
-  isLeaders(term: number, index: number, digest: number | null): boolean {
-    return index === 0 || this.#led.get(term)?.[index - 1] === digest
+  /** Whether a log with this digest at `index` equals the log of the term's leader up to that index. */
+  matchesLeaderLog(term: number, index: number, digest: number | null): boolean {
+    return index === 0 || this.#leaderLogs.get(term)?.[index - 1] === digest
   }
 
-  /** One vote a term (§5.2), also across restarts. A node that was taken in anew after it lost its disk is another voter. */
-  votes(node: string, term: number, candidate: EndpointId): void {
+  /** Checks that a node votes once per term, across restarts (Raft paper §5.2). A node readmitted after a disk loss is a new voter. */
+  recordVote(node: string, term: number, candidate: EndpointId): void {
     const key = `${node}/${term}`
-    const known = this.#votes.get(key)
-    if (known !== undefined && known !== candidate) {
-      throw new Violation('one vote a term', `${node} voted for ${known} and for ${candidate} in term ${term}`)
+    const recorded = this.#votes.get(key)
+    if (recorded !== undefined && recorded !== candidate) {
+      throw new Violation('one vote a term', `${node} voted for ${recorded} and for ${candidate} in term ${term}`)
     }
     this.#votes.set(key, candidate)
   }
 
-  /** Log matching (§5.3): the same index and term mean the same log up to there. */
-  holds(node: EndpointId, index: number, term: number, digest: number): void {
-    const key = term * INDEXES + index
-    const known = this.#digests.get(key)
-    if (known !== undefined && known !== digest) {
+  /** Log Matching (Raft paper §5.3): logs with an entry of the same index and term are identical up to that entry. */
+  recordEntry(node: EndpointId, index: number, term: number, digest: number): void {
+    const key = term * MAX_INDEX + index
+    const recorded = this.#digests.get(key)
+    if (recorded !== undefined && recorded !== digest) {
       throw new Violation('log matching', `entry ${index} of term ${term} on ${node} differs, or stands on another log, than elsewhere`)
     }
     this.#digests.set(key, digest)
   }
 
-  /** How far this log agrees with the committed list: hashes chain, so agreement is a prefix. */
-  agreement(log: LogModel): number {
+  /** Returns how many committed entries this log has. Digests are chained, so a binary search finds the common prefix. */
+  committedPrefixLength(log: RaftLogModel): number {
     let low = 0
     let high = Math.min(log.last, this.#committed.length)
     while (low < high) {
@@ -147,10 +149,10 @@ export class RaftCanon {
     return low
   }
 
-  /** State machine safety (§5.4.3): what a node holds committed is what everyone did. True if the list grew. */
-  commits(node: EndpointId, log: LogModel, commit: number, term: number): boolean {
+  /** State Machine Safety (Raft paper §5.4.3): all nodes commit the same entries. Returns true if the committed log grew. */
+  recordCommit(node: EndpointId, log: RaftLogModel, commit: number, term: number): boolean {
     const shared = Math.min(commit, this.#committed.length)
-    if (this.agreement(log) < shared) {
+    if (this.committedPrefixLength(log) < shared) {
       throw new Violation('state machine safety', `${node} commits up to ${commit}, but its log leaves the committed one before ${shared}`)
     }
     const grew = commit > this.#committed.length
@@ -163,13 +165,16 @@ export class RaftCanon {
     return grew
   }
 
-  /** Leader completeness (§5.4): what earlier terms committed is in the log of every later leader. */
-  elects(node: EndpointId, log: LogModel, term: number): void {
-    const has = this.agreement(log)
-    const next = this.#committed[has]
-    // A leader of an older term may be elected after a newer one committed: it owes nothing to later terms.
+  /** Leader Completeness (Raft paper §5.4): a leader has every entry that was committed in an earlier term. */
+  checkLeaderCompleteness(node: EndpointId, log: RaftLogModel, term: number): void {
+    const matched = this.committedPrefixLength(log)
+    const next = this.#committed[matched]
+    // A leader of an older term may be elected after a newer term has committed entries, and need not have those.
     if (next !== undefined && next.inTerm < term) {
-      throw new Violation('leader completeness', `${node} leads term ${term} without entry ${has + 1}, committed in term ${next.inTerm}`)
+      throw new Violation(
+        'leader completeness',
+        `${node} leads term ${term} without entry ${matched + 1}, committed in term ${next.inTerm}`,
+      )
     }
   }
 }

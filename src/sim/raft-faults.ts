@@ -1,24 +1,24 @@
-/** Scripted faults of Raft mode: each strikes at one moment of a transfer, a change of members, an election or a snapshot. */
+/** Raft's scripted faults. Each targets one moment of a leadership transfer, a membership change, an election or a snapshot. */
 import type { EndpointId } from '../machine/contract.ts'
 import { MS } from '../machine/time.ts'
 import type { Settings } from '../modes/mode.ts'
-import { readOptions } from '../modes/raft/settings.ts'
+import { parseRaftOptions } from '../modes/raft/settings.ts'
 import { situations } from '../modes/raft/situations.ts'
-import type { Arena } from './arena.ts'
-import type { Endpoint } from './endpoint.ts'
-import type { RaftMonitor } from './raft-invariants.ts'
+import type { FaultInjector } from './arena.ts'
+import type { SimEndpoint } from './endpoint.ts'
+import type { RaftInvariantChecker } from './raft-invariants.ts'
 import type { FaultScript, ScriptedFault } from './scripted-fault.ts'
 
-/** A cut of this length loses the datagrams that are under way, unless they are among the late ones. */
+/** Blocking a link for this long drops the datagrams in flight, except for unusually delayed ones. */
 const IN_FLIGHT_US = 40 * MS
 
-/** The offer of a transfer is held back until the leader has given up. Then the leader stops hearing the others, and the offer arrives. */
-export function offerComesLate(settings: Settings, monitor: RaftMonitor): ScriptedFault {
-  const { electionMaxUs } = readOptions(settings)
-  const play = ({ arena, random, after, trigger }: FaultScript): string | null => {
-    const target = trigger === null ? null : monitor.transferTarget(trigger)
+/** Delays TimeoutNow until the leader has abandoned the transfer, then blocks the leader's incoming links and delivers it. */
+export function delayTimeoutNow(settings: Settings, checker: RaftInvariantChecker): ScriptedFault {
+  const { electionMaxUs } = parseRaftOptions(settings)
+  const play = ({ injector: arena, random, after, trigger }: FaultScript): string | null => {
+    const target = trigger === null ? null : checker.transferTarget(trigger)
     if (trigger === null || target === null) return null
-    // The first offer has left already and is lost. The leader repeats it with each heartbeat.
+    // The first TimeoutNow is already in flight and is dropped. The leader resends it with each heartbeat.
     arena.network.cut(trigger, target)
     arena.network.hold(trigger, target)
     after(IN_FLIGHT_US, () => arena.network.join(trigger, target))
@@ -35,28 +35,28 @@ export function offerComesLate(settings: Settings, monitor: RaftMonitor): Script
   return { on: situations.transferOffered, chance: 0.8, play }
 }
 
-/** A leader's new configuration reaches nobody, or one follower, before the others elect another leader. */
-export function configurationIsStranded(settings: Settings): ScriptedFault {
-  const { electionMaxUs } = readOptions(settings)
-  const play = ({ arena, random, after, trigger }: FaultScript): string | null => {
+/** Lets a leader's new configuration reach at most one follower before the others elect another leader. */
+export function isolateNewConfiguration(settings: Settings): ScriptedFault {
+  const { electionMaxUs } = parseRaftOptions(settings)
+  const play = ({ injector: arena, random, after, trigger }: FaultScript): string | null => {
     if (trigger === null) return null
     const others = random.shuffle(othersThan(arena, trigger))
-    const mates = others.splice(0, others.length >= 4 ? random.between(0, 1) : 0)
+    const companions = others.splice(0, others.length >= 4 ? random.between(0, 1) : 0)
     if (others.length < 2) return null
-    const few = [trigger, ...mates.map(({ id }) => id)]
-    const links = few.flatMap((from) => others.map(({ id }) => [from, id] as const))
+    const minority = [trigger, ...companions.map(({ id }) => id)]
+    const links = minority.flatMap((from) => others.map(({ id }) => [from, id] as const))
     for (const [from, to] of links) arena.network.cut(from, to)
     after(random.between(electionMaxUs, 2 * electionMaxUs), () => {
       for (const [from, to] of links) arena.network.join(from, to)
     })
-    return `the new configuration stays with ${few.join(' ')}`
+    return `the new configuration stays with ${minority.join(' ')}`
   }
   return { on: situations.configurationAppended, chance: 0.25, play }
 }
 
-/** A new leader's followers answer heartbeats at once, but their disks take long over its first entry. */
-export function firstCommitIsSlow(): ScriptedFault {
-  const play = ({ arena, random, after, trigger }: FaultScript): string | null => {
+/** Slows the followers' fsync of a new leader's first entry, while they still answer heartbeats at once. */
+export function delayFirstCommit(): ScriptedFault {
+  const play = ({ injector: arena, random, after, trigger }: FaultScript): string | null => {
     if (trigger === null) return null
     const followers = othersThan(arena, trigger)
     const slowUs = random.between(150, 400) * MS
@@ -69,10 +69,10 @@ export function firstCommitIsSlow(): ScriptedFault {
   return { on: situations.leaderElected, chance: 0.4, play }
 }
 
-/** A follower dies between two chunks of a snapshot, or between the last chunk and the installation. */
-export function receiverRestarts(): readonly ScriptedFault[] {
+/** Crashes a follower between two snapshot chunks, or between the last chunk and the installation. */
+export function restartSnapshotReceiver(): readonly ScriptedFault[] {
   const play = (script: FaultScript): string | null => {
-    const receiver = script.arena.nodes.find(({ id, state }) => id === script.trigger && state === 'up')
+    const receiver = script.injector.nodes.find(({ id, state }) => id === script.trigger && state === 'up')
     if (receiver === undefined) return null
     restartSoon(script, receiver)
     return `${receiver.id} dies while it receives a snapshot`
@@ -83,9 +83,9 @@ export function receiverRestarts(): readonly ScriptedFault[] {
   ]
 }
 
-/** Some chunks of a snapshot are lost, and later ones arrive. */
-export function chunksAreLost(): ScriptedFault {
-  const play = ({ arena, random, after, trigger }: FaultScript): string | null => {
+/** Drops some chunks of a snapshot, so that later ones arrive after a gap. */
+export function dropSnapshotChunks(): ScriptedFault {
+  const play = ({ injector: arena, random, after, trigger }: FaultScript): string | null => {
     const leader = arena.leader()
     if (trigger === null || leader === null) return null
     arena.network.cut(leader.id, trigger)
@@ -95,10 +95,10 @@ export function chunksAreLost(): ScriptedFault {
   return { on: situations.snapshotChunkReceived, chance: 0.2, play }
 }
 
-/** A follower compacts its log further than its leader, which misses its acknowledgements and so sends again what the snapshot covers. */
-export function followerCompactsAhead(settings: Settings): ScriptedFault {
+/** Makes a follower compact further than its leader, which misses the acknowledgements and resends entries that the snapshot covers. */
+export function compactFollowerAhead(settings: Settings): ScriptedFault {
   const play = (script: FaultScript): string | null => {
-    const { arena, random, after } = script
+    const { injector: arena, random, after } = script
     const leader = arena.leader()
     const followers = arena.nodes.filter((node) => node !== leader && node.state === 'up')
     if (leader?.state !== 'up' || followers.length < 2) return null
@@ -112,7 +112,7 @@ export function followerCompactsAhead(settings: Settings): ScriptedFault {
       // The restart also restores the follower's settings.
       if (follower.state === 'up') restartSoon(script, follower)
       after(300 * MS, () => {
-        if (leader.state === 'up') arena.set(leader, 'keep-tail', String(readOptions(settings).keepTail))
+        if (leader.state === 'up') arena.set(leader, 'keep-tail', String(parseRaftOptions(settings).keepTail))
       })
     })
     return `${follower.id} compacts its log while ${leader.id} does not hear it`
@@ -120,12 +120,12 @@ export function followerCompactsAhead(settings: Settings): ScriptedFault {
   return { weight: 2, play }
 }
 
-function restartSoon({ arena, random, after }: FaultScript, node: Endpoint): void {
+function restartSoon({ injector: arena, random, after }: FaultScript, node: SimEndpoint): void {
   arena.crash(node, random.chance(0.3))
   after(random.between(1, 100) * MS, () => arena.restart(node))
 }
 
-/** Among the nodes that were ever started. */
-function othersThan({ nodes }: Arena, id: EndpointId): readonly Endpoint[] {
+/** Returns all other nodes that have been started at least once. */
+function othersThan({ nodes }: FaultInjector, id: EndpointId): readonly SimEndpoint[] {
   return nodes.filter((node) => node.id !== id && node.incarnation > 0)
 }

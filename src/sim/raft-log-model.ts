@@ -1,41 +1,41 @@
-/** What a node's records add up to: term, vote and log, rebuilt from the bytes that it stored rather than from what it says. */
+/** A model of a node's term, vote and log, rebuilt from its WAL records rather than from the status that it reports. */
 import { crc32 } from '../host/crc32.ts'
-import { decodeRecord, type LogRecord } from '../modes/raft/entry.ts'
+import { decodeRaftRecord, type RaftWalRecord } from '../modes/raft/entry.ts'
 import type { Membership } from '../modes/raft/membership.ts'
-import type { SnapshotNote } from '../modes/raft/snapshot.ts'
+import type { SnapshotMarker } from '../modes/raft/snapshot.ts'
 import { Violation } from './monitor.ts'
 
 export interface ModelEntry {
   readonly term: number
   /** A hash over this entry and all before it. */
   readonly digest: number
-  /** The newest one up to here; null: the log has none yet. */
+  /** The newest configuration up to this entry; null if the log has none yet. */
   readonly membership: Membership | null
 }
 
-/** What everybody committed, up to this entry: what a snapshot stands for. Shorter if less is committed. */
-export type Committed = (upTo: number) => readonly ModelEntry[]
+/** Returns the globally committed entries up to an index, or all of them if fewer are committed. */
+export type CommittedPrefix = (upTo: number) => readonly ModelEntry[]
 
-export function readRecord(node: string, bytes: Uint8Array): LogRecord {
-  const record = decodeRecord(bytes)
+export function decodeRecordOrFail(node: string, bytes: Uint8Array): RaftWalRecord {
+  const record = decodeRaftRecord(bytes)
   if (record === null) throw new Violation('records', `${node} stored bytes that are no record`)
   return record
 }
 
-/** It knows every entry from the first on, also where the node has dropped them: a snapshot says that they are the committed ones. */
-export class LogModel {
+/** Holds every entry from index 1. Entries that the node has compacted are filled in from the globally committed log. */
+export class RaftLogModel {
   term = 0
   vote: string | null = null
-  /** The life in which it lost its disk; 0: none. */
+  /** The incarnation in which the node lost its disk; 0 if it never did. */
   lostIn = 0
-  /** The longest time for which a promise to elect nobody but the leader may still hold. */
+  /** The longest lease promise that may still be in effect. */
   promiseUs = 0
-  /** The newest snapshot that the log builds on. */
-  note: SnapshotNote | null = null
+  /** The marker of the newest snapshot. */
+  marker: SnapshotMarker | null = null
   readonly entries: ModelEntry[] = []
-  readonly #committed: Committed
+  readonly #committed: CommittedPrefix
 
-  constructor(committed: Committed) {
+  constructor(committed: CommittedPrefix) {
     this.#committed = committed
   }
 
@@ -43,7 +43,7 @@ export class LogModel {
     return this.entries.length
   }
 
-  /** 0 for index 0, null beyond the end. */
+  /** Returns 0 for index 0, and null past the end of the log. */
   digestAt(index: number): number | null {
     return index === 0 ? 0 : (this.entries[index - 1]?.digest ?? null)
   }
@@ -52,19 +52,19 @@ export class LogModel {
     return index === 0 ? 0 : (this.entries[index - 1]?.term ?? null)
   }
 
-  /** The newest one that stands in it; null where none does. */
+  /** The newest configuration in the log; null if there is none. */
   get membership(): Membership | null {
     return this.entries.at(-1)?.membership ?? null
   }
 
-  /** Where it stands; 0 where none does. */
+  /** The index of the newest configuration; 0 if there is none. */
   get membershipIndex(): number {
     const { membership } = this
     if (membership === null) return 0
     return this.entries.findIndex((entry) => entry.membership === membership) + 1
   }
 
-  apply(node: string, record: LogRecord): void {
+  apply(node: string, record: RaftWalRecord): void {
     if (record.kind === 'hard') {
       if (record.term < this.term) throw new Violation('monotonic term', `${node} stored term ${record.term} after term ${this.term}`)
       if (record.term === this.term && this.vote !== null && record.vote !== this.vote) {
@@ -82,32 +82,31 @@ export class LogModel {
       const membership = command.kind === 'members' ? command.membership : this.membership
       this.entries.push({ term, digest: crc32(bytes, this.digestAt(index - 1) ?? 0), membership })
     } else if (record.kind === 'snapshot') {
-      this.#build(node, record.note)
+      this.#applySnapshotMarker(node, record.note)
     }
   }
 
-  /** Reads what is left of a stream of which the oldest records may be gone, where a snapshot stands for them. */
-  static read(node: string, records: readonly LogRecord[], committed: Committed): LogModel {
-    const model = new LogModel(committed)
-    const noteAt = records.findLastIndex(({ kind }) => kind === 'snapshot')
-    const newest = records[noteAt]
+  /** Builds the model from a WAL whose oldest records may have been compacted into a snapshot. */
+  static fromRecords(node: string, records: readonly RaftWalRecord[], committed: CommittedPrefix): RaftLogModel {
+    const model = new RaftLogModel(committed)
+    const markerAt = records.findLastIndex(({ kind }) => kind === 'snapshot')
+    const newest = records[markerAt]
     const { last, before } = newest?.kind === 'snapshot' ? newest.note : { last: 0, before: { index: 0 } }
-    // If the log had an entry behind the dropped ones when the snapshot counted, it is the newest of that index; what comes earlier was dropped
-    // or replaced.
-    const isFirst = (record: LogRecord): boolean => record.kind === 'entry' && record.entry.index === before.index + 1
-    const firstAt = last > before.index ? records.findLastIndex((record, i) => i < noteAt && isFirst(record)) : noteAt
+    // The first retained entry is the last record with its index before the marker. Earlier entry records were compacted or overwritten.
+    const isFirst = (record: RaftWalRecord): boolean => record.kind === 'entry' && record.entry.index === before.index + 1
+    const firstAt = last > before.index ? records.findLastIndex((record, i) => i < markerAt && isFirst(record)) : markerAt
     model.entries.push(...committed(before.index))
     for (const [i, record] of records.entries()) {
-      if (i < noteAt && (record.kind === 'snapshot' || (record.kind === 'entry' && i < firstAt))) continue
-      // The record that said its term may be gone; it is said anew before the snapshot's own.
-      if (i < noteAt && record.kind === 'entry' && record.entry.term > model.term) [model.term, model.vote] = [record.entry.term, null]
+      if (i < markerAt && (record.kind === 'snapshot' || (record.kind === 'entry' && i < firstAt))) continue
+      // The hard state with this entry's term may have been compacted. It is written again before the snapshot marker.
+      if (i < markerAt && record.kind === 'entry' && record.entry.term > model.term) [model.term, model.vote] = [record.entry.term, null]
       model.apply(node, record)
     }
     return model
   }
 
-  /** What this one says otherwise, in words; null if they say the same. */
-  differenceTo(other: LogModel): string | null {
+  /** Describes how this model differs from `other`; returns null if they are equal. */
+  describeDifference(other: RaftLogModel): string | null {
     if (this.term !== other.term || this.vote !== other.vote)
       return `term ${this.term}, vote ${this.vote}, not ${other.term}, ${other.vote}`
     if (this.promiseUs !== other.promiseUs) return `that it promised ${this.promiseUs} µs, not ${other.promiseUs}`
@@ -118,18 +117,18 @@ export class LogModel {
     return null
   }
 
-  copyFrom(other: LogModel): void {
+  copyFrom(other: RaftLogModel): void {
     this.term = other.term
     this.vote = other.vote
     this.lostIn = other.lostIn
     this.promiseUs = other.promiseUs
-    this.note = other.note
+    this.marker = other.marker
     this.entries.splice(0, this.entries.length, ...other.entries)
   }
 
-  /** The log is the committed entries up to the snapshot's last, and of its own those that it kept behind them. */
-  #build(node: string, note: SnapshotNote): void {
-    const { about, last } = note
+  /** Replaces the prefix that the snapshot covers with the committed entries, and keeps the node's own entries after it. */
+  #applySnapshotMarker(node: string, marker: SnapshotMarker): void {
+    const { about, last } = marker
     const covered = this.#committed(about.index)
     if (covered.length < about.index || covered.at(-1)?.term !== about.term) {
       throw new Violation(
@@ -141,6 +140,6 @@ export class LogModel {
       throw new Violation('no gap', `${node} had entries up to ${last}, of which its records have ${this.last}`)
     this.entries.splice(0, Math.min(about.index, this.last), ...covered)
     this.entries.length = last
-    this.note = note
+    this.marker = marker
   }
 }

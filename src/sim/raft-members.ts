@@ -1,88 +1,91 @@
 /**
- * What must hold of every change of a Raft cluster's members (dissertation §4), judged by the logs: no majority of one configuration misses a
- * majority of the next, a change waits for the one before it, and nobody is voter and learner at once.
+ * Invariants on Raft membership changes (dissertation §4), checked on the logs: quorums of consecutive configurations intersect, changes do
+ * not overlap, and no node is both voter and learner.
  */
 import type { EndpointId } from '../machine/contract.ts'
 import { Membership } from '../modes/raft/membership.ts'
-import { type About, membershipOf } from '../modes/raft/snapshot.ts'
+import { type SnapshotMetadata, snapshotMembershipOf } from '../modes/raft/snapshot.ts'
 import { Violation } from './monitor.ts'
-import type { LogModel } from './raft-log-model.ts'
+import type { RaftLogModel } from './raft-log-model.ts'
 import type { RaftStatus } from './raft-status.ts'
 
-export class MemberRules {
-  readonly #founders: Membership
+export class MembershipInvariants {
+  readonly #initial: Membership
 
-  constructor(founders: readonly EndpointId[]) {
-    this.#founders = new Membership({ voters: founders })
+  constructor(initialVoters: readonly EndpointId[]) {
+    this.#initial = new Membership({ voters: initialVoters })
   }
 
-  /** The configuration in force for who has this log, or for the committed list. */
-  inForce(log: { readonly membership: Membership | null }): Membership {
-    return log.membership ?? this.#founders
+  /** Returns the configuration in effect for a node's log, or for the globally committed log. */
+  configurationOf(log: { readonly membership: Membership | null }): Membership {
+    return log.membership ?? this.#initial
   }
 
-  /** A node goes by the newest configuration in its log, committed or not, and by the one before once that entry is cut (§4.1). */
-  goesBy(node: EndpointId, log: LogModel, status: RaftStatus): void {
-    const [claimed, logged] = [new Membership(status), this.inForce(log)]
-    // A founder that left and returns with an empty disk is told of the other founders alone.
-    const returns = log.membership === null && !claimed.has(node)
-    if (claimed.words === (returns ? new Membership({ voters: logged.others(node) }) : logged).words) return
-    throw new Violation('membership', `${node} goes by ${claimed.words}, but its log says ${logged.words}`)
+  /** A node must use the newest configuration in its log, committed or not, and revert if that entry is truncated (dissertation §4.1). */
+  checkActiveConfiguration(node: EndpointId, log: RaftLogModel, status: RaftStatus): void {
+    const [claimed, logged] = [new Membership(status), this.configurationOf(log)]
+    // An initial voter that left and rejoins with an empty disk is started with only the other initial voters.
+    const isRejoining = log.membership === null && !claimed.has(node)
+    if (claimed.description === (isRejoining ? new Membership({ voters: logged.others(node) }) : logged).description) return
+    throw new Violation('membership', `${node} goes by ${claimed.description}, but its log says ${logged.description}`)
   }
 
-  /** A snapshot holds the configuration that was in force at its last entry, and no later one (§5.1). */
-  snapshots(node: EndpointId, log: LogModel, about: About): void {
+  /** A snapshot must hold the configuration in effect at its last entry, not a later one (Raft dissertation §5.1). */
+  checkSnapshot(node: EndpointId, log: RaftLogModel, about: SnapshotMetadata): void {
     const logged = log.entries[about.index - 1]?.membership ?? null
-    const held = membershipOf(about)
-    if (logged === null ? !held.isJoint && held.learners.length === 0 : JSON.stringify(held.data) === JSON.stringify(logged.data)) return
-    const there = this.inForce({ membership: logged }).words
+    const held = snapshotMembershipOf(about)
+    if (
+      logged === null ? !held.isJoint && held.learners.length === 0 : JSON.stringify(held.serialized) === JSON.stringify(logged.serialized)
+    )
+      return
+    const expected = this.configurationOf({ membership: logged }).description
     throw new Violation(
       'snapshot',
-      `the snapshot of ${node} up to entry ${about.index} holds ${held.words}, but the log had ${there} there`,
+      `the snapshot of ${node} up to entry ${about.index} holds ${held.description}, but the log had ${expected} there`,
     )
   }
 
-  /** Leader `node`, which has committed so much, appends this. */
-  begins(node: EndpointId, log: LogModel, commit: number, next: Membership): void {
+  /** Checks that leader `node`, with this commit index, may append the configuration `next`. */
+  checkChangeStart(node: EndpointId, log: RaftLogModel, commit: number, next: Membership): void {
     const { membershipIndex } = log
-    const before = this.inForce(log)
-    // Until then a change of an earlier leader may still be in force elsewhere (the correction of 2015 to §4.1).
+    const before = this.configurationOf(log)
+    // Until the leader commits in its own term, an earlier leader's change may be in effect elsewhere (the 2015 correction to §4.1).
     if (log.termAt(commit) !== log.term) {
-      throw new Violation('membership', `${node} goes to ${next.words} before an entry of its term ${log.term} is committed`)
+      throw new Violation('membership', `${node} goes to ${next.description} before an entry of its term ${log.term} is committed`)
     }
-    // The second half of a change ends it, and begins none.
+    // Leaving a joint configuration completes a change and does not start a new one.
     const isBusy = before.isJoint && next.isJoint
     if (membershipIndex <= commit && !isBusy) return
-    throw new Violation('membership', `${node} goes to ${next.words} before the change to ${before.words} is over`)
+    throw new Violation('membership', `${node} goes to ${next.description} before the change to ${before.description} is over`)
   }
 
-  /** `node` has this next in its log. */
-  changes(node: EndpointId, log: LogModel, next: Membership): void {
-    const before = this.inForce(log)
+  /** Checks that `next` is a safe successor of the configuration in the node's log. */
+  checkTransition(node: EndpointId, log: RaftLogModel, next: Membership): void {
+    const before = this.configurationOf(log)
     const both = next.voters.find((id) => next.learners.includes(id))
     if (both !== undefined) throw new Violation('membership', `${node} has ${both} as voter and as learner`)
-    const missed = missedMajority(before, next)
-    if (missed !== null) {
+    const disjoint = findDisjointQuorum(before, next)
+    if (disjoint !== null) {
       throw new Violation(
         'membership',
-        `${node} goes from ${before.words} to ${next.words}: ${missed.join(' ')} would decide without the others`,
+        `${node} goes from ${before.description} to ${next.description}: ${disjoint.join(' ')} would decide without the others`,
       )
     }
   }
 }
 
-/** Counted here and not by `Membership`, so that a wrong majority in the servers is not also the monitor's. */
-export function isQuorum({ voters, outgoing }: Membership, holds: (id: EndpointId) => boolean): boolean {
-  const isMajority = (ids: readonly EndpointId[]): boolean => 2 * ids.filter(holds).length > ids.length
+/** Independent of `Membership.hasQuorum`, so that a quorum bug in the nodes does not also affect the checker. */
+export function isQuorum({ voters, outgoing }: Membership, predicate: (id: EndpointId) => boolean): boolean {
+  const isMajority = (ids: readonly EndpointId[]): boolean => 2 * ids.filter(predicate).length > ids.length
   return isMajority(voters) && (outgoing.length === 0 || isMajority(outgoing))
 }
 
-/** A majority of the one that has nobody in common with a majority of the other. */
-function missedMajority(one: Membership, other: Membership): readonly EndpointId[] | null {
-  const ids = [...new Set([...one.ids, ...other.ids])]
+/** Returns a quorum of `a` that is disjoint from some quorum of `b`, or null if all quorums intersect. */
+function findDisjointQuorum(a: Membership, b: Membership): readonly EndpointId[] | null {
+  const ids = [...new Set([...a.ids, ...b.ids])]
   for (let set = 0; set < 2 ** ids.length; set++) {
-    const some = ids.filter((_, i) => (set & (1 << i)) !== 0)
-    if (isQuorum(one, (id) => some.includes(id)) && isQuorum(other, (id) => !some.includes(id))) return some
+    const subset = ids.filter((_, i) => (set & (1 << i)) !== 0)
+    if (isQuorum(a, (id) => subset.includes(id)) && isQuorum(b, (id) => !subset.includes(id))) return subset
   }
   return null
 }

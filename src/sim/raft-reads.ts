@@ -1,86 +1,87 @@
 /**
- * The rules for one node's reads (dissertation §6.4), judged when the node answers. A client sees a stale value only if its key has just
- * changed; these rules fire for any key.
+ * Invariants on one node's reads (Raft dissertation §6.4), checked when the node replies. They catch an unsafe read of any key, whereas a
+ * client notices one only if the key has just changed.
  */
 import type { EndpointId } from '../machine/contract.ts'
 import { Violation } from './monitor.ts'
-import type { RaftCanon } from './raft-canon.ts'
+import type { RaftGhostState } from './raft-canon.ts'
 import { isQuorum } from './raft-members.ts'
-import { ledThroughout, type RaftStep } from './raft-step.ts'
+import { type RaftStep, wasLeaderThroughout } from './raft-step.ts'
 
-/** The cluster when the first copy of a read arrived. */
-interface Arrival {
+/** The cluster's state when the first copy of a read arrived. */
+interface ReadArrival {
   readonly committed: number
   readonly newestTerm: number
-  /** The term that the node led then; null if it did not lead. */
+  /** The term that the node led at that time; null if it was not the leader. */
   readonly ledTerm: number | null
 }
 
-/** What a leader may base its lease on. Times are on its own clock. */
+/** The promises on which a leader may base its lease. Times are on the leader's clock. */
 interface LeaseBasis {
   readonly term: number
-  /** By heartbeat round: the earliest end of a promise made in answer to it. */
+  /** For each heartbeat round, the earliest time at which a promise made in reply to it expires. */
   readonly rounds: Map<number, number>
-  /** By voter: the earliest end of its newest promise. */
+  /** For each voter, the earliest time at which its newest promise expires. */
   readonly promises: Map<EndpointId, number>
-  offeredTo: EndpointId | null
+  transferTarget: EndpointId | null
 }
 
-export class ReadRules {
-  readonly #canon: RaftCanon
-  /** By asker and request. An answered read stays here, since the network may deliver another copy. */
-  readonly #arrivals = new Map<string, Arrival>()
+export class ReadInvariants {
+  readonly #ghost: RaftGhostState
+  /** Arrivals by sender and request id. Served reads are kept, since the network may deliver a duplicate. */
+  readonly #arrivals = new Map<string, ReadArrival>()
   #lease: LeaseBasis | null = null
 
-  constructor(canon: RaftCanon) {
-    this.#canon = canon
+  constructor(ghost: RaftGhostState) {
+    this.#ghost = ghost
   }
 
-  stepped(step: RaftStep): void {
+  checkStep(step: RaftStep): void {
     const { id, before, after } = step
     if (after.role === 'leader' && this.#lease?.term !== after.term) {
-      this.#lease = { term: after.term, rounds: new Map(), promises: new Map(), offeredTo: null }
+      this.#lease = { term: after.term, rounds: new Map(), promises: new Map(), transferTarget: null }
     }
-    this.#hears(step)
+    this.#recordReceived(step)
     if (after.leaseReads > (before?.leaseReads ?? 0)) {
-      this.#canon.readsAlone(id, after.term)
-      this.#hasLease(step)
+      this.#ghost.checkLeaseRead(id, after.term)
+      this.#checkLease(step)
     }
-    this.#says(step)
+    this.#checkSent(step)
   }
 
-  #hears(step: RaftStep): void {
+  #recordReceived(step: RaftStep): void {
     const lease = this.#lease
-    for (const { peer, message } of step.heard) {
-      if (message.type === 'read') this.#arrives(`${peer} ${message.request}`, step)
-      else if (message.type === 'read-index') this.#arrives(`${peer} ${message.id}`, step)
+    for (const { peer, message } of step.received) {
+      if (message.type === 'read') this.#recordArrival(`${peer} ${message.request}`, step)
+      else if (message.type === 'read-index') this.#recordArrival(`${peer} ${message.id}`, step)
       else if (message.type === 'heartbeat-reply' && message.promiseUs !== undefined && message.term === lease?.term) {
         lease.promises.set(peer, Math.max(lease.promises.get(peer) ?? 0, lease.rounds.get(message.round) ?? 0))
       }
     }
   }
 
-  #says(step: RaftStep): void {
+  #checkSent(step: RaftStep): void {
     const lease = this.#lease
-    for (const { peer, message } of step.said) {
-      if (message.type === 'reply') this.#answers(`${peer} ${message.request}`, step.after.applied, step)
-      else if (message.type === 'read-index-reply' && message.index !== null) this.#answers(`${peer} ${message.id}`, message.index, step)
-      else if (message.type === 'timeout-now' && message.term === lease?.term) lease.offeredTo = peer
+    for (const { peer, message } of step.sent) {
+      if (message.type === 'reply') this.#checkReadReply(`${peer} ${message.request}`, step.after.applied, step)
+      else if (message.type === 'read-index-reply' && message.index !== null)
+        this.#checkReadReply(`${peer} ${message.id}`, message.index, step)
+      else if (message.type === 'timeout-now' && message.term === lease?.term) lease.transferTarget = peer
       else if (message.type === 'heartbeat' && message.promiseUs !== undefined && message.term === lease?.term) {
         lease.rounds.set(message.round, step.nowUs + message.promiseUs)
       }
     }
   }
 
-  #arrives(read: string, step: RaftStep): void {
+  #recordArrival(read: string, step: RaftStep): void {
     if (this.#arrivals.has(read)) return
     const { committed } = step
-    const { newestTerm } = this.#canon
-    this.#arrivals.set(read, { committed, newestTerm, ledTerm: ledThroughout(step) ? step.after.term : null })
+    const { newestTerm } = this.#ghost
+    this.#arrivals.set(read, { committed, newestTerm, ledTerm: wasLeaderThroughout(step) ? step.after.term : null })
   }
 
-  /** `index`: the state that the answer shows. */
-  #answers(read: string, index: number, { id, after, log }: RaftStep): void {
+  /** `index` is the log index whose state the reply reflects. */
+  #checkReadReply(read: string, index: number, { id, after, log }: RaftStep): void {
     const arrival = this.#arrivals.get(read)
     if (arrival === undefined) return
     if (index < arrival.committed) {
@@ -97,14 +98,14 @@ export class ReadRules {
     }
   }
 
-  /** A lease needs running promises of a majority, and ends for good once the lead was offered: the offer may still arrive. */
-  #hasLease({ id, nowUs, after, memberships }: RaftStep): void {
+  /** A lease needs unexpired promises from a quorum, and ends permanently once TimeoutNow is sent, since that may still arrive. */
+  #checkLease({ id, nowUs, after, memberships }: RaftStep): void {
     const lease = this.#lease
     const reads = `${id} answers reads under its lease of term ${after.term}`
-    if (lease !== null && lease.offeredTo !== null)
-      throw new Violation('lease', `${reads}, after it offered the lead to ${lease.offeredTo}`)
-    const isBound = (voter: EndpointId): boolean => voter === id || nowUs < (lease?.promises.get(voter) ?? 0)
-    if (memberships.some((membership) => isQuorum(membership, isBound))) return
+    if (lease !== null && lease.transferTarget !== null)
+      throw new Violation('lease', `${reads}, after it offered the lead to ${lease.transferTarget}`)
+    const hasPromised = (voter: EndpointId): boolean => voter === id || nowUs < (lease?.promises.get(voter) ?? 0)
+    if (memberships.some((membership) => isQuorum(membership, hasPromised))) return
     throw new Violation('lease', `${reads}, without running promises of a majority`)
   }
 }

@@ -1,49 +1,49 @@
-/** One step of a Raft node as the rules on votes, reads and answers see it: what it heard, what it said, and its state before and after. */
+/** One step of a Raft node as the invariants see it: messages received and sent, and the state before and after. */
 import type { EndpointId, MachineEvent, Output, StepInput } from '../machine/contract.ts'
 import type { DecodedEntry } from '../modes/raft/entry.ts'
 import type { Membership } from '../modes/raft/membership.ts'
 import type { RaftMessage } from '../modes/raft/messages.ts'
-import type { LogModel } from './raft-log-model.ts'
+import type { RaftLogModel } from './raft-log-model.ts'
 import type { RaftStatus } from './raft-status.ts'
 
-/** A message, with its sender if it was heard and its receiver if it was said. */
-export interface Exchanged {
+/** A message and its peer: the sender if it was received, the recipient if it was sent. */
+export interface ObservedMessage {
   readonly peer: EndpointId
   readonly message: RaftMessage
 }
 
 export interface RaftStep {
   readonly id: EndpointId
-  /** On the node's own monotonic clock, which runs on across its restarts. */
+  /** Time on the node's own monotonic clock, which continues across restarts. */
   readonly nowUs: number
-  readonly heard: readonly Exchanged[]
-  /** Includes messages that still wait for the disk. */
-  readonly said: readonly Exchanged[]
+  readonly received: readonly ObservedMessage[]
+  /** Includes messages that are still waiting for an fsync. */
+  readonly sent: readonly ObservedMessage[]
   readonly events: readonly MachineEvent[]
-  /** The entries that it stored in this step. */
+  /** The entries that the node wrote in this step. */
   readonly appended: readonly DecodedEntry[]
-  /** How many entries the cluster had committed before the step. */
+  /** Number of entries that the cluster had committed before the step. */
   readonly committed: number
-  /** Null in the first step of an incarnation. */
+  /** The status before the step; null in the first step of an incarnation. */
   readonly before: RaftStatus | null
   readonly after: RaftStatus
-  /** Its log after the step. */
-  readonly log: LogModel
-  /** The configurations in force before and after the step. A rule holds if it holds under one of them. */
+  /** The node's log after the step. */
+  readonly log: RaftLogModel
+  /** The configurations in effect before and after the step. An invariant must hold under at least one of them. */
   readonly memberships: readonly Membership[]
 }
 
-export function heardIn({ inputs }: StepInput): readonly Exchanged[] {
-  const heard: Exchanged[] = []
-  for (const one of inputs) if (one.kind === 'message') heard.push({ peer: one.from, message: one.message as RaftMessage })
-  return heard
+export function receivedMessagesOf({ inputs }: StepInput): readonly ObservedMessage[] {
+  const received: ObservedMessage[] = []
+  for (const input of inputs) if (input.kind === 'message') received.push({ peer: input.from, message: input.message as RaftMessage })
+  return received
 }
 
-export function saidIn({ send, sendAfter }: Output): readonly Exchanged[] {
+export function sentMessagesOf({ send, sendAfter }: Output): readonly ObservedMessage[] {
   return (sendAfter.length === 0 ? send : [...send, ...sendAfter]).map(({ to, message }) => ({ peer: to, message: message as RaftMessage }))
 }
 
-/** Whether the node led one and the same term before and after the step. */
-export function ledThroughout({ before, after }: Pick<RaftStep, 'before' | 'after'>): boolean {
+/** Whether the node was leader of the same term before and after the step. */
+export function wasLeaderThroughout({ before, after }: Pick<RaftStep, 'before' | 'after'>): boolean {
   return before?.role === 'leader' && after.role === 'leader' && before.term === after.term
 }

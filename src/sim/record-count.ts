@@ -1,33 +1,36 @@
-/** The records of one stream of a node, counted anew in each of its lives. */
+/**
+ * Tracks the record positions of one write-ahead log stream, to check that recovery loses no synced record. Positions restart with each
+ * incarnation.
+ */
 import type { EndpointId, Stream } from '../machine/contract.ts'
 import { Violation } from './monitor.ts'
 
-export class RecordCount {
+export class WalRecordCount {
   readonly #node: EndpointId
   readonly #stream: Stream
   #stored = 0
   #synced = 0
-  /** The node said that it needs these no more. */
-  #unneeded = 0
+  /** Number of records that the node has declared obsolete. */
+  #compacted = 0
 
   constructor(node: EndpointId, stream: Stream) {
     this.#node = node
     this.#stream = stream
   }
 
-  /** A life begins with so many. Throws Violation when one is missing that was synced and is needed. */
-  found(count: number, lostDisk: boolean): void {
-    const least = this.#synced - this.#unneeded
-    if (!lostDisk && count < least) {
-      throw new Violation('recovery', `${this.#node} found ${count} ${this.#stream} records, but ${least} were synced`)
+  /** Starts an incarnation that recovered `count` records. Throws Violation if a synced, uncompacted record is missing. */
+  checkRecovered(count: number, lostDisk: boolean): void {
+    const required = this.#synced - this.#compacted
+    if (!lostDisk && count < required) {
+      throw new Violation('recovery', `${this.#node} found ${count} ${this.#stream} records, but ${required} were synced`)
     }
     this.#stored = count
     this.#synced = count
-    // A crash may have come before all of them were gone; the rest goes now.
-    this.#unneeded = Math.min(this.#unneeded, Math.max(0, count - least))
+    // A crash may have interrupted the deletion, so some obsolete records can remain.
+    this.#compacted = Math.min(this.#compacted, Math.max(0, count - required))
   }
 
-  /** Answers its position. */
+  /** Counts a stored record and returns its position. */
   store(): number {
     return ++this.#stored
   }
@@ -37,6 +40,6 @@ export class RecordCount {
   }
 
   compact(upTo: number): void {
-    this.#unneeded = Math.max(this.#unneeded, upTo)
+    this.#compacted = Math.max(this.#compacted, upTo)
   }
 }

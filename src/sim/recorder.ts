@@ -1,27 +1,27 @@
-/** The history that the checkers judge after the run: one invoke and one completion an operation, in order of time. */
+/** Records the history of a simulated run for the checkers: one invocation and one completion per operation, in time order. */
 import { completionEvent, invokeEvent } from '../history/entries.ts'
-import type { HistoryEvent, Request } from '../history/types.ts'
+import type { HistoryEvent, OperationRequest } from '../history/types.ts'
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import type { Ask } from './trial.ts'
+import type { ClientRequest } from './trial.ts'
 
-export class Recorder {
+export class SimHistoryRecorder {
   readonly history: HistoryEvent[] = []
   readonly #processes = new Map<EndpointId, number>()
   #nextProcess = 0
 
-  invoked(client: EndpointId, ask: Ask, atUs: number): void {
+  invoked(client: EndpointId, request: ClientRequest, atUs: number): void {
     const process = this.#processes.get(client) ?? this.#nextProcess++
     this.#processes.set(client, process)
-    this.history.push({ ...invokeEvent(client, requestOf(ask), atUs * 1000), process })
+    this.history.push({ ...invokeEvent(client, requestOf(request), atUs * 1000), process })
   }
 
-  ended(client: EndpointId, ask: Ask, result: OperationResult, atUs: number): void {
+  ended(client: EndpointId, request: ClientRequest, result: OperationResult, atUs: number): void {
     const process = this.#processes.get(client) ?? this.#nextProcess++
     if (result.outcome === 'info') this.#processes.delete(client)
-    this.history.push({ ...completionEvent(client, requestOf(ask), result, atUs * 1000), process })
+    this.history.push({ ...completionEvent(client, requestOf(request), result, atUs * 1000), process })
   }
 }
 
-function requestOf({ f, key, value }: Ask): Request {
+function requestOf({ f, key, value }: ClientRequest): OperationRequest {
   return { f, key, value, timeoutMs: 0 }
 }

@@ -1,157 +1,158 @@
-/** What was done and asked in a run, with the time of each: enough to do it again, whole or in part. */
+/** Records the fault actions and client requests of a run with their times, so that it can be replayed in whole or in part. */
 import type { EndpointId } from '../machine/contract.ts'
 import type { SettingSpec } from '../modes/mode.ts'
-import type { Arena, Links } from './arena.ts'
-import type { Deed } from './deeds.ts'
-import type { Endpoint } from './endpoint.ts'
+import type { FaultInjector, LinkControl } from './arena.ts'
+import type { FaultAction } from './deeds.ts'
+import type { SimEndpoint } from './endpoint.ts'
 import type { NetworkProfile } from './network.ts'
-import type { Ask } from './trial.ts'
+import type { ClientRequest } from './trial.ts'
 
-/** A deed belongs to a fault, and so does what undoes it: they are kept or left out together. */
-export interface DoneDeed {
+/** An action with the number of its fault. A fault's actions, including its undo, are kept or removed together. */
+export interface RecordedAction {
   readonly atUs: number
   readonly fault: number
-  readonly deed: Deed
+  readonly action: FaultAction
 }
 
-export interface DoneAsk {
+export interface RecordedRequest {
   readonly atUs: number
   readonly client: EndpointId
-  readonly ask: Ask
+  readonly request: ClientRequest
   readonly timeoutUs: number
 }
 
-export interface Recording {
-  readonly deeds: readonly DoneDeed[]
-  readonly asks: readonly DoneAsk[]
-  /** Then every fault is over. */
-  readonly peaceUs: number
+export interface SimRecording {
+  readonly actions: readonly RecordedAction[]
+  readonly requests: readonly RecordedRequest[]
+  /** The time at which the fault phase ends. */
+  readonly recoveryAtUs: number
 }
 
-/** Stands between the fault mix and the world, and writes down what passes. */
-export class RecordingArena implements Arena {
-  readonly deeds: DoneDeed[] = []
-  readonly network: Links
-  readonly #arena: Arena
-  #fault = 0
-  #faults = 0
+/** A FaultInjector that records every action and forwards it to the world. */
+export class RecordingInjector implements FaultInjector {
+  readonly actions: RecordedAction[] = []
+  readonly network: LinkControl
+  readonly #injector: FaultInjector
+  #currentFault = 0
+  #faultCount = 0
   #isOver = false
 
-  constructor(arena: Arena) {
-    this.#arena = arena
+  constructor(injector: FaultInjector) {
+    this.#injector = injector
     this.network = {
-      cut: (from, to) => this.#pass({ does: 'cut', from, to }, () => arena.network.cut(from, to)),
-      join: (from, to) => this.#pass({ does: 'mend', from, to }, () => arena.network.join(from, to)),
-      hold: (from, to) => this.#pass({ does: 'hold', from, to }, () => arena.network.hold(from, to)),
-      shape: (profile: NetworkProfile) => this.#pass({ does: 'network', profile }, () => arena.network.shape(profile)),
+      cut: (from, to) => this.#recordAndApply({ does: 'cut', from, to }, () => injector.network.cut(from, to)),
+      join: (from, to) => this.#recordAndApply({ does: 'mend', from, to }, () => injector.network.join(from, to)),
+      hold: (from, to) => this.#recordAndApply({ does: 'hold', from, to }, () => injector.network.hold(from, to)),
+      setProfile: (profile: NetworkProfile) =>
+        this.#recordAndApply({ does: 'network', profile }, () => injector.network.setProfile(profile)),
     }
   }
 
-  /** What undoes everything in the end belongs to no fault. */
+  /** Stops recording, since the final cleanup belongs to no fault. */
   stop(): void {
     this.#isOver = true
   }
 
-  begins(): void {
-    this.#fault = ++this.#faults
-    this.#arena.begins()
+  beginFault(): void {
+    this.#currentFault = ++this.#faultCount
+    this.#injector.beginFault()
   }
 
-  get nodes(): readonly Endpoint[] {
-    return this.#arena.nodes
+  get nodes(): readonly SimEndpoint[] {
+    return this.#injector.nodes
   }
 
-  get helpers(): readonly Endpoint[] {
-    return this.#arena.helpers
+  get helpers(): readonly SimEndpoint[] {
+    return this.#injector.helpers
   }
 
   get liveSettings(): readonly SettingSpec[] {
-    return this.#arena.liveSettings
+    return this.#injector.liveSettings
   }
 
   now(): number {
-    return this.#arena.now()
+    return this.#injector.now()
   }
 
-  /** What happens later belongs to the fault that planned it. */
+  /** Attributes the scheduled actions to the fault that scheduled them. */
   at(atUs: number, run: () => void): void {
-    const fault = this.#fault
-    this.#arena.at(atUs, () => {
-      this.#fault = fault
+    const fault = this.#currentFault
+    this.#injector.at(atUs, () => {
+      this.#currentFault = fault
       run()
     })
   }
 
-  leader(): Endpoint | null {
-    return this.#arena.leader()
+  leader(): SimEndpoint | null {
+    return this.#injector.leader()
   }
 
-  mayLose(node: Endpoint): boolean | null {
-    return this.#arena.mayLose(node)
+  canLoseDisk(node: SimEndpoint): boolean | null {
+    return this.#injector.canLoseDisk(node)
   }
 
-  forgot(node: Endpoint): boolean {
-    return this.#arena.forgot(node)
+  isAmnesiac(node: SimEndpoint): boolean {
+    return this.#injector.isAmnesiac(node)
   }
 
-  crash(node: Endpoint, powerCut: boolean): void {
-    this.#pass({ does: powerCut ? 'power-cut' : 'kill', node: node.id }, () => this.#arena.crash(node, powerCut))
+  crash(node: SimEndpoint, powerCut: boolean): void {
+    this.#recordAndApply({ does: powerCut ? 'power-cut' : 'kill', node: node.id }, () => this.#injector.crash(node, powerCut))
   }
 
-  wipe(node: Endpoint): void {
-    this.#pass({ does: 'wipe', node: node.id }, () => this.#arena.wipe(node))
+  wipe(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'wipe', node: node.id }, () => this.#injector.wipe(node))
   }
 
-  restart(node: Endpoint): void {
-    this.#pass({ does: 'restart', node: node.id }, () => this.#arena.restart(node))
+  restart(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'restart', node: node.id }, () => this.#injector.restart(node))
   }
 
-  sleep(node: Endpoint): void {
-    this.#pass({ does: 'sleep', node: node.id }, () => this.#arena.sleep(node))
+  pause(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'sleep', node: node.id }, () => this.#injector.pause(node))
   }
 
-  wake(node: Endpoint): void {
-    this.#pass({ does: 'wake', node: node.id }, () => this.#arena.wake(node))
+  resume(node: SimEndpoint): void {
+    this.#recordAndApply({ does: 'wake', node: node.id }, () => this.#injector.resume(node))
   }
 
   slowDisk(id: EndpointId, extraUs: number): void {
-    this.#pass({ does: 'slow-disk', node: id, extraUs }, () => this.#arena.slowDisk(id, extraUs))
+    this.#recordAndApply({ does: 'slow-disk', node: id, extraUs }, () => this.#injector.slowDisk(id, extraUs))
   }
 
-  bendClock(node: Endpoint, rate: number, jumpMs: number): void {
-    this.#pass({ does: 'clock', node: node.id, rate, jumpMs }, () => this.#arena.bendClock(node, rate, jumpMs))
+  skewClock(node: SimEndpoint, rate: number, jumpMs: number): void {
+    this.#recordAndApply({ does: 'clock', node: node.id, rate, jumpMs }, () => this.#injector.skewClock(node, rate, jumpMs))
   }
 
-  set(node: Endpoint, name: string, value: string): void {
-    this.#pass({ does: 'set', node: node.id, name, value }, () => this.#arena.set(node, name, value))
+  set(node: SimEndpoint, name: string, value: string): void {
+    this.#recordAndApply({ does: 'set', node: node.id, name, value }, () => this.#injector.set(node, name, value))
   }
 
   releaseHeld(): void {
-    this.#pass({ does: 'release' }, () => this.#arena.releaseHeld())
+    this.#recordAndApply({ does: 'release' }, () => this.#injector.releaseHeld())
   }
 
-  /** The question itself is written down with those of the clients; a node that is not there yet has to start. */
-  change(...[what, node, done]: Parameters<Arena['change']>): boolean {
+  /** Records only the start of a joining node. The request itself is recorded with the client requests. */
+  changeMembership(...[what, node, done]: Parameters<FaultInjector['changeMembership']>): boolean {
     const { incarnation } = node
-    const isAsked = this.#arena.change(what, node, done)
-    if (node.incarnation > incarnation) this.#note({ does: 'restart', node: node.id })
-    return isAsked
+    const wasSent = this.#injector.changeMembership(what, node, done)
+    if (node.incarnation > incarnation) this.#record({ does: 'restart', node: node.id })
+    return wasSent
   }
 
-  order(): string | null {
-    return this.#arena.order()
+  sendAdminRequest(): string | null {
+    return this.#injector.sendAdminRequest()
   }
 
-  say(text: string): void {
-    this.#arena.say(text)
+  log(text: string): void {
+    this.#injector.log(text)
   }
 
-  #pass(deed: Deed, act: () => void): void {
-    this.#note(deed)
-    act()
+  #recordAndApply(action: FaultAction, apply: () => void): void {
+    this.#record(action)
+    apply()
   }
 
-  #note(deed: Deed): void {
-    if (!this.#isOver) this.deeds.push({ atUs: this.now(), fault: this.#fault, deed })
+  #record(action: FaultAction): void {
+    if (!this.#isOver) this.actions.push({ atUs: this.now(), fault: this.#currentFault, action })
   }
 }

@@ -1,87 +1,90 @@
-/** A run's two acts: clients at work under faults, then peace, in which the trial says what must come true. */
+/**
+ * One simulated run: a fault phase in which clients work under the nemesis, then a recovery phase in which the test checks liveness and the
+ * final state.
+ */
 import type { HistoryEvent } from '../history/types.ts'
 import type { EndpointId, Operation, OperationResult } from '../machine/contract.ts'
-import { type Random, seeded } from '../machine/random.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
 import { observeSituations, type Situation } from '../machine/situations.ts'
 import { MS, SECOND } from '../machine/time.ts'
 import type { FaultView, Mode } from '../modes/mode.ts'
-import { Again } from './again.ts'
-import { type NodeTruth, Violation } from './monitor.ts'
+import { Replayer } from './again.ts'
+import { type SimNodeView, Violation } from './monitor.ts'
 import { Nemesis } from './nemesis.ts'
-import { Recorder } from './recorder.ts'
-import { type DoneAsk, type Recording, RecordingArena } from './recording.ts'
+import { SimHistoryRecorder } from './recorder.ts'
+import { type RecordedRequest, RecordingInjector, type SimRecording } from './recording.ts'
 import type { MemberChange } from './scenario.ts'
-import { ADMIN } from './scripted-fault.ts'
+import { ADMIN_CLIENT } from './scripted-fault.ts'
 import type { SimStats } from './simulate.ts'
-import type { Trace } from './trace.ts'
-import { type Ask, FRESH_CLIENT, type Stage, type Trial } from './trial.ts'
+import type { SimTrace } from './trace.ts'
+import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type SimTest } from './trial.ts'
 import { World } from './world.ts'
 
 const POLL_US = 20 * MS
-/** Clients go on this long after the last fault. */
-const AFTERWARDS_US = 300 * MS
+/** How long clients keep sending requests after the last fault. */
+const TRAILING_LOAD_US = 300 * MS
 const FRESH_TIMEOUT_US = 10 * SECOND
 
-interface ClientAtWork {
+interface SimClientState {
   readonly id: EndpointId
-  /** The operation under way. */
-  pending: { readonly ask: Ask; readonly operation: Operation; readonly done?: (result: OperationResult) => void } | null
+  /** The operation in flight. */
+  pending: { readonly request: ClientRequest; readonly operation: Operation; readonly done?: (result: OperationResult) => void } | null
 }
 
-export interface RunOptions {
+export interface SimRunOptions {
   readonly mode: Mode
   readonly bug: string
-  readonly trial: Trial
-  readonly trace: Trace
-  readonly recorded: Recording | null
+  readonly test: SimTest
+  readonly trace: SimTrace
+  readonly recorded: SimRecording | null
 }
 
-export class Run implements Stage {
+export class SimRun implements RecoveryPhase {
   readonly #mode: Mode
-  readonly #trial: Trial
+  readonly #test: SimTest
   readonly #world: World
-  readonly #recorder = new Recorder()
-  readonly #arena: RecordingArena
+  readonly #recorder = new SimHistoryRecorder()
+  readonly #injector: RecordingInjector
   readonly #nemesis: Nemesis
-  /** What to do instead of drawing it; null: it is drawn. */
-  readonly #recorded: Recording | null
-  #again: Again | null = null
-  readonly #asks: DoneAsk[] = []
+  /** The recording to replay; null if faults and requests are drawn from the seed. */
+  readonly #recorded: SimRecording | null
+  #replayer: Replayer | null = null
+  readonly #requests: RecordedRequest[] = []
   readonly #random: Random
-  /** Draws whom a change of membership is asked of. */
-  readonly #members: Random
-  readonly #clients = new Map<EndpointId, ClientAtWork>()
+  /** The random stream for administrative requests. */
+  readonly #adminRandom: Random
+  readonly #clients = new Map<EndpointId, SimClientState>()
   readonly #outcomes = { ok: 0, fail: 0, info: 0 }
-  #asking = true
-  #peaceUs: number
+  #isLoadRunning = true
+  #recoveryAtUs: number
   readonly #situations = new Set<string>()
   #operations = 0
-  #last: OperationResult | null = null
-  /** Operations that succeeded before peace. */
-  chaosOk = 0
+  #lastResult: OperationResult | null = null
+  /** Number of operations that succeeded in the fault phase. */
+  okUnderFaults = 0
 
-  constructor({ mode, bug, trial, trace, recorded }: RunOptions) {
+  constructor({ mode, bug, test, trace, recorded }: SimRunOptions) {
     this.#mode = mode
     this.#recorded = recorded
-    const { scenario, monitor } = trial
-    this.#trial = trial
-    this.#peaceUs = recorded?.peaceUs ?? scenario.chaosUs
-    this.#random = seeded(`${scenario.seed}/clients`)
-    this.#members = seeded(`${scenario.seed}/members`)
+    const { scenario, checker } = test
+    this.#test = test
+    this.#recoveryAtUs = recorded?.recoveryAtUs ?? scenario.faultPhaseUs
+    this.#random = seededRandom(`${scenario.seed}/clients`)
+    this.#adminRandom = seededRandom(`${scenario.seed}/members`)
     this.#world = new World({
-      ...{ mode, bug, scenario, monitor, trace },
-      onResult: (id, result) => this.#ended(id, result),
-      onOrder: () => this.#order(),
-      onChange: (what, node, done) => this.#change(what, node, done),
+      ...{ mode, bug, scenario, checker, trace },
+      onResult: (id, result) => this.#onResult(id, result),
+      onAdminRequest: () => this.#sendAdminRequest(),
+      onMembershipChange: (what, node, done) => this.#changeMembership(what, node, done),
     })
-    this.#arena = new RecordingArena(this.#world)
-    this.#nemesis = new Nemesis(this.#arena, scenario, seeded(`${scenario.seed}/nemesis`), {
+    this.#injector = new RecordingInjector(this.#world)
+    this.#nemesis = new Nemesis(this.#injector, scenario, seededRandom(`${scenario.seed}/nemesis`), {
       situations: mode.situations ?? [],
-      scripts: trial.aimedFaults ?? [],
-      ask: (id, ask, timeoutUs, done) => {
+      scripts: test.scriptedFaults ?? [],
+      ask: (id, request, timeoutUs, done) => {
         const client = this.#clients.get(id) ?? this.#addClient(id)
         if (client.pending !== null) return false
-        this.#ask(client, ask, timeoutUs, done)
+        this.#send(client, request, timeoutUs, done)
         return true
       },
     })
@@ -91,12 +94,11 @@ export class Run implements Stage {
     return this.#world.now()
   }
 
-  /** What was done and asked until peace. */
-  get recording(): Recording {
-    return { deeds: this.#arena.deeds, asks: this.#asks, peaceUs: this.#peaceUs }
+  /** The fault actions and requests of this run, for replay. */
+  get recording(): SimRecording {
+    return { actions: this.#injector.actions, requests: this.#requests, recoveryAtUs: this.#recoveryAtUs }
   }
 
-  /** What clients asked and were answered, for the checkers. */
   get history(): readonly HistoryEvent[] {
     return this.#recorder.history
   }
@@ -105,27 +107,27 @@ export class Run implements Stage {
     const { ok, fail, info } = this.#outcomes
     const faults = Object.values(this.#nemesis.counts).reduce((sum, count) => sum + count, 0)
     const counts = { ...this.#world.stats, opsOk: ok, opsFail: fail, opsInfo: info, faults }
-    return { virtualMs: Math.round(this.nowUs / MS), ...counts, marks: this.#trial.monitor.marks, situations: [...this.#situations] }
+    return { virtualMs: Math.round(this.nowUs / MS), ...counts, marks: this.#test.checker.counters, situations: [...this.#situations] }
   }
 
-  /** Throws Violation (or whatever a machine throws) when something is wrong. */
-  go(): void {
+  /** Runs both phases. Throws Violation, or any error that a machine throws. */
+  execute(): void {
     const onReached = (situation: Situation): void => {
       this.#situations.add(situation.name)
       if (this.#recorded === null) this.#nemesis.onReached(situation, this.#world.running)
     }
     observeSituations(onReached, () => {
-      this.#chaos()
-      this.#peace()
-      this.#trial.finish(this)
+      this.#runFaultPhase()
+      this.#endFaults()
+      this.#test.checkRecovery(this)
     })
   }
 
-  truths(): readonly NodeTruth[] {
-    return this.#world.truths()
+  nodeViews(): readonly SimNodeView[] {
+    return this.#world.nodeViews()
   }
 
-  rest(us: number): void {
+  advance(us: number): void {
     this.#world.runUntil(this.nowUs + us)
   }
 
@@ -133,158 +135,159 @@ export class Run implements Stage {
     const deadline = this.nowUs + withinUs
     for (;;) {
       const waiting = [...this.#clients.values()].find((client) => client.pending !== null)
-      const why = waiting === undefined ? this.#trial.monitor.unsettled(this.#world.truths()) : `${waiting.id} still waits for its answer`
+      const why =
+        waiting === undefined ? this.#test.checker.unsettledReason(this.#world.nodeViews()) : `${waiting.id} still waits for its answer`
       if (why === null) return
       if (this.nowUs >= deadline) throw new Violation('liveness', `${withinUs / SECOND} s ${when}: ${why}`)
       this.#world.runUntil(this.nowUs + POLL_US)
     }
   }
 
-  mustAnswer(ask: Ask, when = 'with every fault over'): OperationResult {
-    const result = this.tryAnswer(ask, FRESH_TIMEOUT_US)
-    if (result.outcome !== 'ok') throw new Violation('liveness', `${when}, ${ask.f} ${ask.key} did not succeed`)
+  mustSucceed(request: ClientRequest, when = 'with every fault over'): OperationResult {
+    const result = this.tryRequest(request, FRESH_TIMEOUT_US)
+    if (result.outcome !== 'ok') throw new Violation('liveness', `${when}, ${request.f} ${request.key} did not succeed`)
     return result
   }
 
-  tryAnswer(ask: Ask, timeoutUs: number): OperationResult {
+  tryRequest(request: ClientRequest, timeoutUs: number): OperationResult {
     const client = this.#clients.get(FRESH_CLIENT) ?? this.#addClient(FRESH_CLIENT)
-    this.#ask(client, ask, timeoutUs)
+    this.#send(client, request, timeoutUs)
     this.#world.runUntil(this.nowUs + timeoutUs + SECOND, () => client.pending === null)
-    const result = this.#last
-    if (client.pending !== null || result === null) throw new Violation('client', `${FRESH_CLIENT} was not told how its ${ask.f} ended`)
+    const result = this.#lastResult
+    if (client.pending !== null || result === null) throw new Violation('client', `${FRESH_CLIENT} was not told how its ${request.f} ended`)
     return result
   }
 
   cut(links: readonly (readonly [EndpointId, EndpointId])[]): void {
-    this.#world.say(`cut ${links.map(([from, to]) => `${from}>${to}`).join(' ')}`)
+    this.#world.log(`cut ${links.map(([from, to]) => `${from}>${to}`).join(' ')}`)
     for (const [from, to] of links) this.#world.network.cut(from, to)
   }
 
   heal(): void {
-    this.#world.say('heal')
+    this.#world.log('heal')
     this.#world.healNetwork()
   }
 
-  faults(): FaultView {
+  faultView(): FaultView {
     const { network } = this.#world
-    const up = new Set(this.#world.nodes.flatMap((node) => (node.state === 'up' && !this.#world.forgot(node) ? [node.id] : [])))
+    const up = new Set(this.#world.nodes.flatMap((node) => (node.state === 'up' && !this.#world.isAmnesiac(node) ? [node.id] : [])))
     const open = (from: EndpointId, to: EndpointId): boolean => !network.isCut(from, to)
     return {
       members: this.#world.nodes.flatMap(({ id, incarnation }) => (incarnation > 0 ? [id] : [])),
-      settings: this.#trial.scenario.settings,
+      settings: this.#test.scenario.settings,
       nodes: this.#world.views(),
       helpersDown: [],
-      up: (id) => up.has(id),
-      open,
-      linked: (a, b) => open(a, b) && open(b, a),
-      bent: false,
+      isUp: (id) => up.has(id),
+      isOpen: open,
+      isLinked: (a, b) => open(a, b) && open(b, a),
+      isImpaired: false,
     }
   }
 
-  #chaos(): void {
+  #runFaultPhase(): void {
     this.#world.boot()
-    const { scenario, floorOps } = this.#trial
+    const { scenario, minOkOps } = this.#test
     if (this.#recorded !== null) {
-      this.#again = new Again(this.#world, this.#recorded, (asked) => this.#tryAsk(asked))
-      this.#world.runUntil(this.#peaceUs)
-      this.chaosOk = this.#outcomes.ok
+      this.#replayer = new Replayer(this.#world, this.#recorded, (recordedRequest) => this.#tryReplayRequest(recordedRequest))
+      this.#world.runUntil(this.#recoveryAtUs)
+      this.okUnderFaults = this.#outcomes.ok
       return
     }
-    for (const id of scenario.clients) this.#askSoon(this.#addClient(id))
+    for (const id of scenario.clients) this.#scheduleRequest(this.#addClient(id))
     this.#nemesis.start()
-    this.#world.runUntil(this.#peaceUs)
-    while (this.#outcomes.ok < floorOps && this.nowUs < scenario.mostChaosUs) {
-      this.#peaceUs = this.nowUs + SECOND
-      this.#world.runUntil(this.#peaceUs)
+    this.#world.runUntil(this.#recoveryAtUs)
+    while (this.#outcomes.ok < minOkOps && this.nowUs < scenario.maxFaultPhaseUs) {
+      this.#recoveryAtUs = this.nowUs + SECOND
+      this.#world.runUntil(this.#recoveryAtUs)
     }
-    this.chaosOk = this.#outcomes.ok
+    this.okUnderFaults = this.#outcomes.ok
   }
 
-  #peace(): void {
-    this.#world.say('peace: every fault is over')
-    this.#arena.stop()
+  #endFaults(): void {
+    this.#world.log('peace: every fault is over')
+    this.#injector.stop()
     this.#nemesis.stop()
     this.#world.healNetwork()
-    this.#world.runUntil(this.nowUs + AFTERWARDS_US)
-    this.#asking = false
+    this.#world.runUntil(this.nowUs + TRAILING_LOAD_US)
+    this.#isLoadRunning = false
   }
 
   /**
-   * A client of its own asks for changes of membership, one at a time. Where no leader sees to it, that somebody leaves is asked of that node, or
-   * of any other.
+   * Sends a membership change through the admin client, one at a time. In a mode without membership in its log, a leave request goes to the
+   * leaving node or to any other.
    */
-  #change(f: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean {
-    const admin = this.#clients.get(ADMIN) ?? this.#addClient(ADMIN)
+  #changeMembership(f: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean {
+    const admin = this.#clients.get(ADMIN_CLIENT) ?? this.#addClient(ADMIN_CLIENT)
     if (admin.pending !== null) return false
     const ended = ({ outcome }: OperationResult): void => done(outcome === 'ok')
-    const { nodes, timeoutUs } = this.#trial.scenario
-    if (this.#mode.logsMembers === true) {
-      const options = f === 'join' && this.#members.chance(0.3) ? { options: { as: 'learner' } } : {}
-      this.#ask(admin, { f, key: node, value: null, ...options }, timeoutUs, ended)
+    const { nodes, timeoutUs } = this.#test.scenario
+    if (this.#mode.membershipInLog === true) {
+      const options = f === 'join' && this.#adminRandom.chance(0.3) ? { options: { as: 'learner' } } : {}
+      this.#send(admin, { f, key: node, value: null, ...options }, timeoutUs, ended)
       return true
     }
-    const others = f === 'leave' && this.#members.chance(0.5) ? nodes.filter((id) => id !== node) : []
-    const via = others.length === 0 ? {} : { via: this.#members.pick(others) }
-    this.#ask(admin, { f, key: node, value: null, ...via }, timeoutUs, ended)
+    const others = f === 'leave' && this.#adminRandom.chance(0.5) ? nodes.filter((id) => id !== node) : []
+    const via = others.length === 0 ? {} : { via: this.#adminRandom.pick(others) }
+    this.#send(admin, { f, key: node, value: null, ...via }, timeoutUs, ended)
     return true
   }
 
-  #order(): string | null {
-    const admin = this.#clients.get(ADMIN) ?? this.#addClient(ADMIN)
-    const ask = admin.pending === null ? this.#trial.order?.(this.#members, this.#world) : null
-    if (ask === undefined || ask === null) return null
-    this.#ask(admin, ask, this.#trial.scenario.timeoutUs)
-    return `${ask.f} ${ask.key}${typeof ask.value === 'string' ? ` ${ask.value}` : ''}`
+  #sendAdminRequest(): string | null {
+    const admin = this.#clients.get(ADMIN_CLIENT) ?? this.#addClient(ADMIN_CLIENT)
+    const request = admin.pending === null ? this.#test.drawAdminRequest?.(this.#adminRandom, this.#world) : null
+    if (request === undefined || request === null) return null
+    this.#send(admin, request, this.#test.scenario.timeoutUs)
+    return `${request.f} ${request.key}${typeof request.value === 'string' ? ` ${request.value}` : ''}`
   }
 
-  #addClient(id: EndpointId): ClientAtWork {
+  #addClient(id: EndpointId): SimClientState {
     this.#world.addClient(id)
-    const client: ClientAtWork = { id, pending: null }
+    const client: SimClientState = { id, pending: null }
     this.#clients.set(id, client)
     return client
   }
 
-  #askSoon(client: ClientAtWork): void {
-    const { thinkUs, timeoutUs } = this.#trial.scenario
+  #scheduleRequest(client: SimClientState): void {
+    const { thinkUs, timeoutUs } = this.#test.scenario
     this.#world.at(this.nowUs + this.#random.between(1, thinkUs * 2), () => {
-      // A scripted fault may have given the client a request meanwhile; its end schedules the next one.
-      if (this.#asking && client.pending === null) this.#ask(client, this.#trial.script.next(client.id, this.#random), timeoutUs)
+      // A scripted fault may have given the client a request meanwhile; its completion schedules the next one.
+      if (this.#isLoadRunning && client.pending === null) this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs)
     })
   }
 
-  /** A question that was recorded. */
-  #tryAsk({ client: id, ask, timeoutUs }: DoneAsk): boolean {
+  /** Returns false if the client is busy. */
+  #tryReplayRequest({ client: id, request, timeoutUs }: RecordedRequest): boolean {
     const client = this.#clients.get(id) ?? this.#addClient(id)
     if (client.pending !== null) return false
-    // A server that is to join has to run, also where the fault that began with its start was left out.
-    const joins = ask.f === 'join' ? this.#world.nodes.find((node) => node.id === ask.key) : undefined
+    // A joining node must be running, even if shrinking removed the fault that started it.
+    const joins = request.f === 'join' ? this.#world.nodes.find((node) => node.id === request.key) : undefined
     if (joins !== undefined) this.#world.restart(joins)
-    if (this.#asking) this.#ask(client, ask, timeoutUs)
+    if (this.#isLoadRunning) this.#send(client, request, timeoutUs)
     return true
   }
 
-  #ask(client: ClientAtWork, ask: Ask, timeoutUs: number, done?: (result: OperationResult) => void): void {
-    if (this.#asking) this.#asks.push({ atUs: this.nowUs, client: client.id, ask, timeoutUs })
-    const operation = { id: ++this.#operations, ...ask, timeoutUs }
-    client.pending = { ask, operation, ...(done !== undefined && { done }) }
-    this.#trial.script.asked(client.id, ask, this.nowUs)
-    if (client.id !== ADMIN) this.#recorder.invoked(client.id, ask, this.nowUs)
+  #send(client: SimClientState, request: ClientRequest, timeoutUs: number, done?: (result: OperationResult) => void): void {
+    if (this.#isLoadRunning) this.#requests.push({ atUs: this.nowUs, client: client.id, request, timeoutUs })
+    const operation = { id: ++this.#operations, ...request, timeoutUs }
+    client.pending = { request, operation, ...(done !== undefined && { done }) }
+    this.#test.workload.onRequest(client.id, request, this.nowUs)
+    if (client.id !== ADMIN_CLIENT) this.#recorder.invoked(client.id, request, this.nowUs)
     this.#world.invoke(client.id, operation)
   }
 
-  #ended(id: EndpointId, result: OperationResult): void {
+  #onResult(id: EndpointId, result: OperationResult): void {
     const client = this.#clients.get(id)
     const pending = client?.pending
     if (client === undefined || pending === null || pending === undefined || pending.operation.id !== result.id) {
       throw new Violation('client', `${id} answered operation ${result.id}, which it was not doing`)
     }
     client.pending = null
-    this.#last = result
+    this.#lastResult = result
     this.#outcomes[result.outcome]++
-    if (id !== ADMIN) this.#recorder.ended(id, pending.ask, result, this.nowUs)
-    this.#trial.script.ended(id, result)
+    if (id !== ADMIN_CLIENT) this.#recorder.ended(id, pending.request, result, this.nowUs)
+    this.#test.workload.onResult(id, result)
     pending.done?.(result)
-    if (this.#again !== null) this.#again.next(id)
-    else if (this.#trial.scenario.clients.includes(id)) this.#askSoon(client)
+    if (this.#replayer !== null) this.#replayer.sendNext(id)
+    else if (this.#test.scenario.clients.includes(id)) this.#scheduleRequest(client)
   }
 }

@@ -1,4 +1,4 @@
-/** Many seeds over all cores: each worker thread takes the next few seeds, so that slow seeds hold up nobody. */
+/** Runs a range of seeds on a pool of worker threads. Workers take small batches, so that slow seeds do not leave others idle. */
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../host/bundles.ts'
@@ -11,13 +11,13 @@ export interface SeedRange {
   readonly from: number
   readonly to: number
   readonly bug?: string
-  /** Worker threads; all cores unless said. */
+  /** Number of worker threads. Default: one per core. */
   readonly jobs?: number
   /** Stop after this many invalid seeds; a known-bad variant needs only one. */
   readonly maxInvalid?: number
-  /** The worker's program, where it is not the bundled one. */
+  /** Overrides the bundled worker script. */
   readonly workerFile?: string
-  /** `invalid`: the seeds that broke a rule so far. */
+  /** `invalid` lists the seeds that have failed so far. */
   onProgress?(done: number, invalid: readonly number[]): void
 }
 
@@ -31,18 +31,18 @@ export interface SimTotals {
   opsFail: number
   opsInfo: number
   faults: number
-  /** What the mode counts, by name. */
+  /** Mode-specific event counts, by name. */
   readonly marks: Record<string, number>
   /** The number of seeds in which each situation occurred, by name. */
   readonly situations: Record<string, number>
 }
 
-export interface Summary {
+export interface SeedRangeSummary {
   readonly done: number
   readonly valid: number
-  /** In order of seed. */
+  /** The failed seeds' results, in seed order. */
   readonly invalid: readonly SimResult[]
-  /** Seeds under which too little happened. */
+  /** The vacuous seeds, in which too few operations succeeded. */
   readonly thin: readonly number[]
   /** Seeds whose history a checker could not decide. */
   readonly unknown: readonly number[]
@@ -50,7 +50,7 @@ export interface Summary {
   readonly totals: SimTotals
 }
 
-/** What a worker gets and answers. */
+/** A batch of seeds for one worker. */
 export interface SeedJob {
   readonly mode: string
   readonly bug: string
@@ -61,33 +61,33 @@ const COUNTS = ['virtualMs', 'steps', 'messages', 'crashes', 'powerCuts', 'opsOk
 const SEEDS_PER_JOB = 4
 const DEFAULT_MAX_INVALID = 10
 
-/** Rejects if a worker dies, which no seed may make it do. */
-export async function runSeeds(range: SeedRange): Promise<Summary> {
+/** Rejects if a worker dies, which no seed should be able to cause. */
+export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
   const { mode, from, to, bug = 'none', maxInvalid = DEFAULT_MAX_INVALID } = range
   const jobs = Math.max(1, Math.min(range.jobs ?? availableParallelism(), to - from + 1))
   const started = performance.now()
   const results: SimResult[] = []
   const invalid: number[] = []
   let next = from
-  const take = (): SeedJob | null => {
+  const nextJob = (): SeedJob | null => {
     if (next > to || invalid.length >= maxInvalid) return null
     const seeds: number[] = []
     while (seeds.length < SEEDS_PER_JOB && next <= to) seeds.push(next++)
     return { mode: mode.name, bug, seeds }
   }
-  const heard = (batch: readonly SimResult[]): void => {
+  const onResults = (batch: readonly SimResult[]): void => {
     for (const result of batch) {
       results.push(result)
       if (result.verdict === 'invalid') invalid.push(result.seed)
     }
     range.onProgress?.(results.length, invalid)
   }
-  await Promise.all(Array.from({ length: jobs }, () => work(range.workerFile ?? bundlePath('sim.js'), take, heard)))
+  await Promise.all(Array.from({ length: jobs }, () => runWorker(range.workerFile ?? bundlePath('sim.js'), nextJob, onResults)))
   return summarize(results, (performance.now() - started) / 1000)
 }
 
-/** One worker's life. */
-function work(file: string, take: () => SeedJob | null, heard: (batch: readonly SimResult[]) => void): Promise<void> {
+/** Starts a worker and feeds it jobs until none is left. */
+function runWorker(file: string, nextJob: () => SeedJob | null, onResults: (batch: readonly SimResult[]) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(file)
     const finish = (error: Error | null): void => {
@@ -95,12 +95,12 @@ function work(file: string, take: () => SeedJob | null, heard: (batch: readonly 
       worker.terminate().then(() => (error === null ? resolve() : reject(error)), reject)
     }
     const feed = (): void => {
-      const job = take()
+      const job = nextJob()
       if (job === null) finish(null)
       else worker.postMessage(job)
     }
     worker.on('message', (batch: readonly SimResult[]) => {
-      heard(batch)
+      onResults(batch)
       feed()
     })
     worker.on('error', finish)
@@ -109,7 +109,7 @@ function work(file: string, take: () => SeedJob | null, heard: (batch: readonly 
   })
 }
 
-function summarize(results: readonly SimResult[], seconds: number): Summary {
+function summarize(results: readonly SimResult[], seconds: number): SeedRangeSummary {
   const ordered = [...results].sort((a, b) => a.seed - b.seed)
   const totals: SimTotals = {
     virtualMs: 0,
@@ -129,13 +129,13 @@ function summarize(results: readonly SimResult[], seconds: number): Summary {
     for (const [name, count] of Object.entries(stats.marks)) totals.marks[name] = (totals.marks[name] ?? 0) + count
     for (const name of stats.situations) totals.situations[name] = (totals.situations[name] ?? 0) + 1
   }
-  const of = (verdict: SimResult['verdict']): SimResult[] => ordered.filter((result) => result.verdict === verdict)
+  const withVerdict = (verdict: SimResult['verdict']): SimResult[] => ordered.filter((result) => result.verdict === verdict)
   return {
     done: ordered.length,
-    valid: of('valid').length,
-    invalid: of('invalid'),
-    thin: of('thin').map(({ seed }) => seed),
-    unknown: of('unknown').map(({ seed }) => seed),
+    valid: withVerdict('valid').length,
+    invalid: withVerdict('invalid'),
+    thin: withVerdict('thin').map(({ seed }) => seed),
+    unknown: withVerdict('unknown').map(({ seed }) => seed),
     seconds,
     totals,
   }

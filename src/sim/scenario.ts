@@ -1,4 +1,4 @@
-/** What a seed decides before the first event: the cluster, its settings, the network, the disks, which faults, how many clients. */
+/** The scenario that a seed draws before the run: cluster, settings, network, disks, fault mix and clients. */
 import { unreachable } from '../machine/assert.ts'
 import type { EndpointId } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
@@ -6,7 +6,7 @@ import { MS, SECOND } from '../machine/time.ts'
 import type { Mode, SettingSpec, Settings } from '../modes/mode.ts'
 import type { NetworkProfile } from './network.ts'
 
-export const FAULTS = [
+export const COMMON_FAULTS = [
   'kill',
   'kill-leader',
   'power-cut',
@@ -23,82 +23,82 @@ export const FAULTS = [
   'clock',
   'settings',
 ] as const
-/** For modes whose members come and go by a client's operation; drawn by those modes alone. */
+/** Membership and leadership changes, drawn only by modes that support them. */
 export const MEMBER_FAULTS = ['join', 'leave', 'promote', 'transfer'] as const
 export type MemberChange = (typeof MEMBER_FAULTS)[number]
-/** For modes with processes beside the nodes that have a disk; drawn by those modes alone. */
+/** Faults of helper processes, drawn only by modes that have such helpers. */
 export const HELPER_FAULTS = ['helper-down', 'helper-sleep', 'helper-apart'] as const
-/** For modes whose helpers may lose their disk. Of several, one does, once. */
-export const HELPER_LOSSES = ['helper-wipe'] as const
-/** For modes whose clients can change more than who belongs: the trial says what is asked. */
-export const ORDER_FAULTS = ['order'] as const
-/** Scenes of several steps around a leader (scenes.ts); drawn by the seeds that have the time for them. */
-export const SCENES = ['change-sides', 'late-answers'] as const
+/** Disk loss of a helper. With several helpers it happens at most once per run. */
+export const HELPER_WIPE_FAULTS = ['helper-wipe'] as const
+/** Mode-specific administrative requests, which `SimTest.drawAdminRequest` supplies. */
+export const ADMIN_FAULTS = ['order'] as const
+/** Multi-step faults around a leader (leader-scripts.ts), drawn only by seeds with a long enough fault phase. */
+export const LEADER_SCRIPT_FAULTS = ['change-sides', 'late-answers'] as const
 export type FaultName =
-  | (typeof FAULTS)[number]
+  | (typeof COMMON_FAULTS)[number]
   | (typeof MEMBER_FAULTS)[number]
   | (typeof HELPER_FAULTS)[number]
-  | (typeof HELPER_LOSSES)[number]
-  | (typeof ORDER_FAULTS)[number]
-  | (typeof SCENES)[number]
+  | (typeof HELPER_WIPE_FAULTS)[number]
+  | (typeof ADMIN_FAULTS)[number]
+  | (typeof LEADER_SCRIPT_FAULTS)[number]
 
 export interface Scenario {
   readonly seed: number
-  /** The first configuration. */
+  /** The initial members. */
   readonly nodes: readonly EndpointId[]
-  /** Nodes that are not there at first, and may join. */
+  /** Nodes that are not started at first, and may join later. */
   readonly spares: readonly EndpointId[]
   readonly clients: readonly EndpointId[]
   readonly settings: Settings
   readonly preset: string
   readonly network: NetworkProfile
-  /** A sync takes between these, microseconds. */
+  /** The range of fsync durations. */
   readonly syncUs: readonly [number, number]
   /** Weights of the faults this seed has. */
   readonly faults: Readonly<Partial<Record<FaultName, number>>>
-  /** The share of the mode's situations at which this seed aims faults; drawn from the seed if left out. */
+  /** The fraction of the mode's situations that this seed targets with faults. Default: drawn from the seed. */
   readonly aimedShare?: number
-  /** No more members leave than leaves so many. */
-  readonly fewestMembers: number
-  /** The chance that the process of a node that has left ends; else it goes on as if it had not heard. */
-  readonly endsLeavers: number
-  /** How many disks may be lost: as many as leave a majority that remembers, or so many in the whole run. */
+  /** No node leaves if the cluster would fall below this size. */
+  readonly minMembers: number
+  /** The probability that a node's process is stopped after it has left. Otherwise it keeps running. */
+  readonly stopLeaverChance: number
+  /** The limit on disk losses: any number that leaves a majority intact, or a total for the run. */
   readonly wipes: 'majority-remembers' | number
-  /** Mean time between faults, and how long one lasts at most. */
+  /** Mean time between faults, and the maximum duration of one. */
   readonly faultEveryUs: number
   readonly faultHoldUs: number
-  /** No fault that takes a node away may leave fewer than a majority up. */
+  /** Whether kills and pauses must leave a majority running. */
   readonly keepMajority: boolean
-  /** What live settings may become while it runs, by name; null: any of them, anything its kind allows. */
-  readonly oddLive: Readonly<Record<string, readonly string[]>> | null
-  readonly chaosUs: number
-  /** Faults go on for so long at most, while too few operations succeeded to prove anything. */
-  readonly mostChaosUs: number
-  /** How late a timer fires at most. */
+  /** The values that each live setting may take during the run. Null allows every live setting, with any value of its kind. */
+  readonly liveSettingValues: Readonly<Record<string, readonly string[]>> | null
+  readonly faultPhaseUs: number
+  /** The fault phase is extended up to this time while too few operations have succeeded. */
+  readonly maxFaultPhaseUs: number
+  /** Maximum lateness of a timer. */
   readonly timerLateUs: number
-  /** Clients wait this long between two operations on average. */
+  /** A client's mean think time between operations. */
   readonly thinkUs: number
   readonly timeoutUs: number
 }
 
-/** What may be otherwise than a seed has it. */
+/** Overrides of the scenario that a seed draws. */
 export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
 
 export function defaultSettings(mode: Mode): Record<string, string> {
-  return Object.fromEntries(mode.settings.map((spec) => [spec.name, spec.fallback]))
+  return Object.fromEntries(mode.settings.map((spec) => [spec.name, spec.defaultValue]))
 }
 
-/** Odd values for a setting of each kind: whatever a setting allows has to be safe. */
-export function oddValue(spec: SettingSpec, random: Random): string {
+/** Draws an unusual but valid value, since the protocol must be safe under every allowed setting. */
+export function drawUnusualValue(spec: SettingSpec, random: Random): string {
   switch (spec.kind) {
     case 'on-off':
       return random.pick(['on', 'off'])
     case 'count':
-      return random.pick(['1', '2', '5', spec.fallback])
+      return random.pick(['1', '2', '5', spec.defaultValue])
     case 'size':
-      return random.pick(['200', '1kb', spec.fallback])
+      return random.pick(['200', '1kb', spec.defaultValue])
     case 'choice':
-      return random.pick(spec.choices ?? [spec.fallback])
+      return random.pick(spec.choices ?? [spec.defaultValue])
     case 'duration':
     case 'duration-range':
     case 'nodes':
@@ -106,25 +106,25 @@ export function oddValue(spec: SettingSpec, random: Random): string {
     case 'counts':
     case 'durations':
     case 'text':
-      return spec.fallback
+      return spec.defaultValue
     default:
       return unreachable(spec.kind)
   }
 }
 
-/** Mostly as people start: defaults or a preset. Sometimes some settings are odd. */
+/** Draws the defaults or a preset, sometimes with a few unusual values. */
 export function drawSettings(mode: Mode, random: Random): { settings: Settings; preset: string } {
   const names = Object.keys(mode.presets)
   const preset = names.length > 0 && random.chance(0.6) ? random.pick(names) : 'default'
   const settings = { ...defaultSettings(mode), ...mode.presets[preset] }
-  // The oracles judge what clients are promised unless they ask for something else.
-  const odd = random.chance(0.4) ? mode.settings.filter(({ ofClients }) => ofClients !== true && random.chance(0.35)) : []
-  for (const spec of odd) settings[spec.name] = oddValue(spec, random)
-  return { settings, preset: odd.length > 0 ? `${preset} with odd settings` : preset }
+  // Client-only settings keep their defaults, since the oracles check the default guarantees.
+  const unusual = random.chance(0.4) ? mode.settings.filter(({ clientOnly: ofClients }) => ofClients !== true && random.chance(0.35)) : []
+  for (const spec of unusual) settings[spec.name] = drawUnusualValue(spec, random)
+  return { settings, preset: unusual.length > 0 ? `${preset} with odd settings` : preset }
 }
 
-/** No datagram is late by more. */
-export const LATEST_US = 2 * SECOND
+/** Upper bound on the extra delay of a late datagram. */
+export const MAX_DELAY_US = 2 * SECOND
 
 export function drawNetwork(random: Random): NetworkProfile {
   return {
@@ -135,20 +135,20 @@ export function drawNetwork(random: Random): NetworkProfile {
     jitterUs: random.pick([50, 1 * MS, 10 * MS, 30 * MS]),
     late: random.pick([0, 0.005, 0.03]),
     lateCopies: random.pick([0, 0.3]),
-    lateUs: random.pick([50 * MS, 400 * MS, LATEST_US]),
+    lateUs: random.pick([50 * MS, 400 * MS, MAX_DELAY_US]),
   }
 }
 
-/** Swarm testing: each seed has some of the faults and lacks the others, so that rare ones get seeds of their own. */
+/** Swarm testing: each seed enables a random subset of the faults, so that rare combinations get seeds of their own. */
 export function drawFaults(random: Random): Partial<Record<FaultName, number>> {
   const weights: Partial<Record<FaultName, number>> = {}
-  for (const name of FAULTS) weights[name] = random.chance(0.55) ? random.between(1, 4) : 0
-  if (FAULTS.every((name) => weights[name] === 0)) weights.kill = 1
+  for (const name of COMMON_FAULTS) weights[name] = random.chance(0.55) ? random.between(1, 4) : 0
+  if (COMMON_FAULTS.every((name) => weights[name] === 0)) weights.kill = 1
   return weights
 }
 
-/** Faults that come fast do not last, or nothing would ever get done between them. */
-export function drawPace(random: Random): { faultEveryUs: number; faultHoldUs: number } {
+/** Frequent faults are kept short, so that the cluster can make progress between them. */
+export function drawFaultTiming(random: Random): { faultEveryUs: number; faultHoldUs: number } {
   const [every, hold] = random.pick([
     [100, 150],
     [200, 300],

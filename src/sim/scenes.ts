@@ -1,92 +1,92 @@
-/** Faults in scenes: several steps that only together lead to a rare state. Each wants some seconds. */
+/** Multi-step faults that steer a leader into a rare state. Each takes a few seconds of virtual time. */
 import type { EndpointId } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import { MS } from '../machine/time.ts'
-import type { Arena } from './arena.ts'
-import type { Endpoint } from './endpoint.ts'
+import type { FaultInjector } from './arena.ts'
+import type { SimEndpoint } from './endpoint.ts'
 
-export interface SceneOptions {
-  readonly arena: Arena
+export interface FaultScriptContext {
+  readonly injector: FaultInjector
   readonly random: Random
-  /** Not done any more once every fault is over. */
+  /** Schedules a step, which is skipped if the fault phase has ended. */
   after(us: number, step: () => void): void
-  /** Whether this node's disk may be lost as well. */
-  mayWipe(node: Endpoint): boolean
+  /** Whether this node's disk may be wiped too. */
+  mayWipe(node: SimEndpoint): boolean
 }
 
-/** An election and a few writes. */
+/** Long enough for an election and a few writes. */
 const LONG_MS = [700, 2_000] as const
 const SHORT_MS = [100, 900] as const
-/** A round of heartbeats leaves, and is answered. */
+/** Long enough for one round of heartbeats and their replies. */
 const HEARTBEATS_MS = [50, 200] as const
 
 /**
- * The leader is left with a minority and goes on taking writes. Another node of the majority comes over to it, mostly with an empty disk, and
- * returns later, to a new leader that remembers what it had before. Answers what happens, or null where there is no such leader.
+ * Leaves the leader in a minority, where it keeps accepting writes. A node of the majority switches to its side, usually with a wiped disk,
+ * and later returns to a new leader that remembers its old progress. Returns a trace row, or null if there is no suitable leader.
  */
-export function changeSides({ arena, random, after, mayWipe }: SceneOptions): string | null {
-  const leader = arena.leader()
-  const others = random.shuffle(arena.nodes.filter((node) => node.state === 'up' && node !== leader))
+export function switchPartitionSides({ injector, random, after, mayWipe }: FaultScriptContext): string | null {
+  const leader = injector.leader()
+  const others = random.shuffle(injector.nodes.filter((node) => node.state === 'up' && node !== leader))
   if (leader === null || leader.state !== 'up' || others.length < 2) return null
-  const mates = others.splice(0, Math.floor((arena.nodes.length - 1) / 2) - 1)
-  const few = [leader, ...mates].map(({ id }) => id)
-  const many = others.map(({ id }) => id)
-  cutBoth(arena, few, many)
+  const leaderPeers = others.splice(0, Math.floor((injector.nodes.length - 1) / 2) - 1)
+  const minority = [leader, ...leaderPeers].map(({ id }) => id)
+  const majority = others.map(({ id }) => id)
+  cutBoth(injector, minority, majority)
   after(random.between(...LONG_MS) * MS, () => {
-    const newLeader = arena.leader()
-    const traveller = others.find((node) => node !== newLeader && node.state === 'up')
-    const home = traveller === undefined ? [] : many.filter((id) => id !== traveller.id)
-    if (traveller !== undefined) {
-      arena.crash(traveller, false)
-      if (mayWipe(traveller)) arena.wipe(traveller)
-      cutBoth(arena, [traveller.id], home)
-      joinBoth(arena, [traveller.id], few)
-      arena.restart(traveller)
-      arena.say(`${traveller.id} changes sides${traveller.amnesiac ? ' with an empty disk' : ''}`)
+    const newLeader = injector.leader()
+    const mover = others.find((node) => node !== newLeader && node.state === 'up')
+    const moverPeers = mover === undefined ? [] : majority.filter((id) => id !== mover.id)
+    if (mover !== undefined) {
+      injector.crash(mover, false)
+      if (mayWipe(mover)) injector.wipe(mover)
+      cutBoth(injector, [mover.id], moverPeers)
+      joinBoth(injector, [mover.id], minority)
+      injector.restart(mover)
+      injector.log(`${mover.id} changes sides${mover.amnesiac ? ' with an empty disk' : ''}`)
     }
     after(random.between(...SHORT_MS) * MS, () => {
-      if (traveller !== undefined) {
-        cutBoth(arena, [traveller.id], few)
-        joinBoth(arena, [traveller.id], home)
-        arena.say(`${traveller.id} returns`)
+      if (mover !== undefined) {
+        cutBoth(injector, [mover.id], minority)
+        joinBoth(injector, [mover.id], moverPeers)
+        injector.log(`${mover.id} returns`)
       }
-      after(random.between(...SHORT_MS) * MS, () => joinBoth(arena, few, many))
+      after(random.between(...SHORT_MS) * MS, () => joinBoth(injector, minority, majority))
     })
   })
-  return `${few.join(' ')} apart from ${many.join(' ')}`
+  return `${minority.join(' ')} apart from ${majority.join(' ')}`
 }
 
 /**
- * What is said to the leader is held back. It falls asleep, and others elect a new leader. It wakes, takes what clients asked meanwhile, and only
- * then gets the answers to what it had said before.
+ * Holds all messages to the leader and pauses it while the others elect a new one. The old leader resumes, handles the queued client
+ * requests, and only then receives the stale replies.
  */
-export function lateAnswers({ arena, random, after }: SceneOptions): string | null {
-  const leader = arena.leader()
-  if (leader === null || leader.state !== 'up' || arena.nodes.length < 3) return null
-  for (const { id } of arena.nodes) if (id !== leader.id) arena.network.hold(id, leader.id)
-  const life = leader.incarnation
+export function delayRepliesToLeader({ injector, random, after }: FaultScriptContext): string | null {
+  const leader = injector.leader()
+  if (leader === null || leader.state !== 'up' || injector.nodes.length < 3) return null
+  for (const { id } of injector.nodes) if (id !== leader.id) injector.network.hold(id, leader.id)
+  const incarnation = leader.incarnation
   after(random.between(...HEARTBEATS_MS) * MS, () => {
-    if (leader.state === 'up') arena.sleep(leader)
+    if (leader.state === 'up') injector.pause(leader)
     after(random.between(...LONG_MS) * MS, () => {
-      if (leader.state === 'asleep' && leader.incarnation === life) arena.wake(leader)
+      if (leader.state === 'asleep' && leader.incarnation === incarnation) injector.resume(leader)
       after(random.between(0, 20) * MS, () => {
-        arena.releaseHeld()
-        arena.say(`${leader.id} gets its late answers`)
+        injector.releaseHeld()
+        injector.log(`${leader.id} gets its late answers`)
       })
     })
   })
   return `answers to ${leader.id} come late`
 }
 
-function cutBoth(arena: Arena, some: readonly EndpointId[], others: readonly EndpointId[]): void {
-  for (const a of some) for (const b of others) for (const [from, to] of ways(a, b)) arena.network.cut(from, to)
+function cutBoth(injector: FaultInjector, group: readonly EndpointId[], others: readonly EndpointId[]): void {
+  for (const a of group) for (const b of others) for (const [from, to] of bothDirections(a, b)) injector.network.cut(from, to)
 }
 
-function joinBoth(arena: Arena, some: readonly EndpointId[], others: readonly EndpointId[]): void {
-  for (const a of some) for (const b of others) for (const [from, to] of ways(a, b)) arena.network.join(from, to)
+function joinBoth(injector: FaultInjector, group: readonly EndpointId[], others: readonly EndpointId[]): void {
+  for (const a of group) for (const b of others) for (const [from, to] of bothDirections(a, b)) injector.network.join(from, to)
 }
 
-function ways(a: EndpointId, b: EndpointId): readonly (readonly [EndpointId, EndpointId])[] {
+function bothDirections(a: EndpointId, b: EndpointId): readonly (readonly [EndpointId, EndpointId])[] {
   return [
     [a, b],
     [b, a],

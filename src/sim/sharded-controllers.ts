@@ -1,26 +1,28 @@
-/** The rules of the controllers, checked on what they send: only the decider answers as one, and a map says what is true. */
+/**
+ * Invariants on the messages that shard controllers send: only the current leader gives authoritative replies, and every map is accurate.
+ */
 import type { EndpointId } from '../machine/contract.ts'
 import { reached } from '../machine/situations.ts'
-import { parseWanted, type ToClient } from '../modes/sharded/messages.ts'
+import { parseControllerRequest, type ShardControllerReply } from '../modes/sharded/messages.ts'
 import type { ShardMap } from '../modes/sharded/shard-map.ts'
 import { situations } from '../modes/sharded/situations.ts'
 import { type NodeStep, Violation } from './monitor.ts'
 import type { ShardLedger } from './sharded-ledger.ts'
 
-/** A message of the Raft cluster inside three controllers. */
-interface Council {
+/** A Raft message between replicated controllers. */
+interface ControllerRaftMessage {
   readonly type: 'council'
   readonly body: { readonly type: string; readonly term: number }
 }
 
-export class ControllerRules {
+export class ControllerInvariants {
   readonly #ledger: Pick<ShardLedger, 'hasOpened'>
-  /** By controller: the last term in which it sent a message as the leader. Empty with a single controller. */
+  /** The last term in which each controller sent a message as the leader. Empty with a single controller. */
   readonly #terms = new Map<EndpointId, number>()
-  /** By `controller request`: the newest term that had a leader when the request first arrived there. */
+  /** The newest term that had a leader when a request first reached a controller, keyed by controller and request id. */
   readonly #arrivals = new Map<string, number>()
-  /** By `version part`: the bounds and the group that clients were told. */
-  readonly #told = new Map<string, string>()
+  /** The bounds and group announced to clients, keyed by map version and shard id. */
+  readonly #announced = new Map<string, string>()
   readonly #checked = new WeakSet<ShardMap>()
   #newestTerm = 0
 
@@ -29,30 +31,30 @@ export class ControllerRules {
   }
 
   stepped({ node, input, output }: NodeStep): void {
-    for (const one of input.inputs) if (one.kind === 'message' && one.from.startsWith('c')) this.#hears(node, one.message)
+    for (const item of input.inputs) if (item.kind === 'message' && item.from.startsWith('c')) this.#recordRequest(node, item.message)
     for (const { message } of [...output.send, ...output.sendAfter]) {
-      const { type, body } = message as Partial<Council>
+      const { type, body } = message as Partial<ControllerRaftMessage>
       if (type !== 'council' || (body?.type !== 'append' && body?.type !== 'heartbeat')) continue
       this.#terms.set(node, body.term)
       this.#newestTerm = Math.max(this.#newestTerm, body.term)
     }
-    // A message that waits for the disk may never leave, so only those that leave now are judged.
+    // A message that waits for an fsync may never be sent, so only those sent now are checked.
     for (const { message } of output.send) {
-      const told = message as ToClient
-      if (told.type === 'shard-map') this.#tellsMap(node, told.map)
-      if (told.type === 'changed' || (told.type === 'no-row' && told.why === undefined)) this.#answersAsDecider(node, told)
+      const reply = message as ShardControllerReply
+      if (reply.type === 'shard-map') this.#checkShardMap(node, reply.map)
+      if (reply.type === 'changed' || (reply.type === 'no-row' && reply.why === undefined)) this.#checkLeadership(node, reply)
     }
   }
 
-  #hears(node: EndpointId, message: unknown): void {
-    const wanted = parseWanted(message)
-    if (wanted === null || wanted.type === 'map-wanted' || this.#arrivals.has(`${node} ${wanted.request}`)) return
-    this.#arrivals.set(`${node} ${wanted.request}`, this.#newestTerm)
+  #recordRequest(node: EndpointId, message: unknown): void {
+    const request = parseControllerRequest(message)
+    if (request === null || request.type === 'map-wanted' || this.#arrivals.has(`${node} ${request.request}`)) return
+    this.#arrivals.set(`${node} ${request.request}`, this.#newestTerm)
     if ((this.#terms.get(node) ?? this.#newestTerm) < this.#newestTerm) reached(situations.deposedAsked)
   }
 
   /** Once a later term has a leader, no majority confirms an earlier one (Raft dissertation §6.4). */
-  #answersAsDecider(node: EndpointId, { type, request }: Exclude<ToClient, { type: 'shard-map' }>): void {
+  #checkLeadership(node: EndpointId, { type, request }: Exclude<ShardControllerReply, { type: 'shard-map' }>): void {
     const term = this.#terms.get(node) ?? 0
     const newest = this.#arrivals.get(`${node} ${request}`) ?? 0
     if (term >= newest) return
@@ -62,15 +64,15 @@ export class ControllerRules {
     )
   }
 
-  #tellsMap(node: EndpointId, map: ShardMap): void {
+  #checkShardMap(node: EndpointId, map: ShardMap): void {
     if (this.#checked.has(map)) return
     this.#checked.add(map)
     for (const { id, from, to, group } of map.parts) {
       if (!this.#ledger.hasOpened(group, id)) throw new Violation('true map', `${node} says that ${group} has ${id}, which it never opened`)
       const now = `"${from}" to "${to ?? ''}" in ${group}`
-      const before = this.#told.get(`${map.version} ${id}`) ?? now
+      const before = this.#announced.get(`${map.version} ${id}`) ?? now
       if (before !== now) throw new Violation('true map', `in map ${map.version}, ${id} was ${before}, and now ${node} says ${now}`)
-      this.#told.set(`${map.version} ${id}`, now)
+      this.#announced.set(`${map.version} ${id}`, now)
     }
   }
 }

@@ -1,80 +1,81 @@
-/** All invariants of sharded mode: Raft's in each group, those of ownership between the groups, and those of the controllers. */
+/** All invariants of sharded mode: Raft's within each group, shard ownership across groups, and those of the controllers. */
 import type { EndpointId } from '../machine/contract.ts'
 import type { Settings } from '../modes/mode.ts'
-import { readOptions as readRaftOptions } from '../modes/raft/settings.ts'
-import type { ControllerStatus } from '../modes/sharded/controller.ts'
+import { parseRaftOptions as readRaftOptions } from '../modes/raft/settings.ts'
+import type { ShardControllerStatus } from '../modes/sharded/controller.ts'
 import { controllerIds } from '../modes/sharded/controller-ids.ts'
-import { readOptions } from '../modes/sharded/settings.ts'
-import { groupOf, groupsOf, type PlacedPart } from '../modes/sharded/shard-map.ts'
-import { readController } from '../modes/sharded/view.ts'
-import type { NodeStep, NodeTruth } from './monitor.ts'
-import { readRaftStatus } from './raft-status.ts'
-import { ControllerRules } from './sharded-controllers.ts'
-import { GroupMonitors, REPLICAS } from './sharded-groups.ts'
+import { parseShardOptions } from '../modes/sharded/settings.ts'
+import { type AssignedShard, groupOf, groupsOf } from '../modes/sharded/shard-map.ts'
+import { asShardControllerStatus } from '../modes/sharded/view.ts'
+import type { NodeStep, SimNodeView } from './monitor.ts'
+import { requireRaftStatus } from './raft-status.ts'
+import { ControllerInvariants } from './sharded-controllers.ts'
+import { GroupRaftInvariants, REPLICAS } from './sharded-groups.ts'
 import { ShardLedger } from './sharded-ledger.ts'
-import { type Look, ReferenceReplica } from './sharded-replica.ts'
+import { type InspectNode, ReferenceReplica } from './sharded-replica.ts'
 
-export class ShardedMonitor extends GroupMonitors {
+export class ShardedInvariantChecker extends GroupRaftInvariants {
   readonly ledger: ShardLedger
   readonly #replicas: ReadonlyMap<string, ReferenceReplica>
   readonly #controllers: readonly EndpointId[]
-  readonly #controllerRules: ControllerRules
-  #look: Look = () => null
+  readonly #controllerInvariants: ControllerInvariants
+  #inspect: InspectNode = () => null
 
   constructor(nodes: readonly EndpointId[], settings: Settings) {
     super(nodes)
-    this.ledger = new ShardLedger(readOptions(settings).placement)
+    this.ledger = new ShardLedger(parseShardOptions(settings).placement)
     const { sessions } = readRaftOptions(settings)
     this.#replicas = new Map(
       [...groupsOf(nodes, REPLICAS).keys()].map((group) => [group, new ReferenceReplica(group, this.ledger, sessions)]),
     )
     this.#controllers = controllerIds(settings)
-    this.#controllerRules = new ControllerRules(this.ledger)
+    this.#controllerInvariants = new ControllerInvariants(this.ledger)
   }
 
-  attach(look: Look): void {
-    this.#look = look
+  attach(inspect: InspectNode): void {
+    this.#inspect = inspect
   }
 
-  override stepped(step: NodeStep): void {
-    super.stepped(step)
-    this.#replicas.get(groupOf(step.node, REPLICAS))?.stepped(step, this.#look)
+  override onStep(step: NodeStep): void {
+    super.onStep(step)
+    this.#replicas.get(groupOf(step.node, REPLICAS))?.stepped(step, this.#inspect)
   }
 
-  helperStepped(step: NodeStep): void {
-    this.#controllerRules.stepped(step)
+  onHelperStep(step: NodeStep): void {
+    this.#controllerInvariants.stepped(step)
   }
 
-  /** Of the controllers that believe that they decide, the one with the newest map. */
-  get decider(): (ControllerStatus & { readonly id: EndpointId }) | null {
-    const deciding = this.#controllers.flatMap((id) => {
-      const status = readController(this.#look(id, { what: 'status' }))
+  /** The controller with the newest map among those that believe they are active. */
+  get activeController(): (ShardControllerStatus & { readonly id: EndpointId }) | null {
+    const active = this.#controllers.flatMap((id) => {
+      const status = asShardControllerStatus(this.#inspect(id, { what: 'status' }))
       return status?.role === 'controller' ? [{ ...status, id }] : []
     })
-    return deciding.sort((a, b) => b.version - a.version)[0] ?? null
+    return active.sort((a, b) => b.version - a.version)[0] ?? null
   }
 
-  override unsettled(nodes: readonly NodeTruth[]): string | null {
-    const why = this.#whyMapDiffers() ?? super.unsettled(nodes)
+  override unsettledReason(nodes: readonly SimNodeView[]): string | null {
+    const why = this.#whyMapDiffers() ?? super.unsettledReason(nodes)
     if (why !== null) return why
-    for (const { id, status } of nodes) this.#replicas.get(groupOf(id, REPLICAS))?.compare(id, readRaftStatus(status).applied, this.#look)
+    for (const { id, status } of nodes)
+      this.#replicas.get(groupOf(id, REPLICAS))?.compare(id, requireRaftStatus(status).applied, this.#inspect)
     return null
   }
 
-  /** At rest every move is finished, and the map lists exactly the parts that the groups have open. */
+  /** At rest, every migration must be finished, and the map must list exactly the shards that the groups have open. */
   #whyMapDiffers(): string | null {
-    const { decider } = this
-    if (decider === null || decider.version === 0) return 'no controller has a map'
-    if (decider.moving !== null) return `the move of ${decider.moving} is not finished`
-    const show = ({ id, from, to, group }: PlacedPart, standing: string): string =>
+    const { activeController } = this
+    if (activeController === null || activeController.version === 0) return 'no controller has a map'
+    if (activeController.moving !== null) return `the move of ${activeController.moving} is not finished`
+    const show = ({ id, from, to, group }: AssignedShard, standing: string): string =>
       `${id} ("${from}" to "${to ?? ''}") ${standing} in ${group}`
-    const mapped = new Set(decider.map.parts.map((part) => show(part, 'open')))
-    const held = new Set(this.ledger.held.map(({ group, part }) => show({ ...part, group }, part.standing)))
-    const unmapped = [...held].find((part) => !mapped.has(part))
+    const mapped = new Set(activeController.map.parts.map((shard) => show(shard, 'open')))
+    const held = new Set(this.ledger.held.map(({ group, part: shard }) => show({ ...shard, group }, shard.standing)))
+    const unmapped = [...held].find((shard) => !mapped.has(shard))
     if (unmapped !== undefined) return `the map does not have ${unmapped}`
-    const missing = [...mapped].find((part) => !held.has(part))
+    const missing = [...mapped].find((shard) => !held.has(shard))
     if (missing !== undefined) return `only the map has ${missing}`
-    const outsider = decider.map.parts.find(({ group }) => !decider.map.groups.includes(group))
+    const outsider = activeController.map.parts.find(({ group }) => !activeController.map.groups.includes(group))
     return outsider === undefined ? null : `${outsider.group} was drained, but still has ${outsider.id}`
   }
 }

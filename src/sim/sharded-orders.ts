@@ -1,59 +1,66 @@
-/** Changes of the map that the simulated administrator asks for. They are drawn from the current map, so that most can be carried out. */
+/** Generates the shard map changes that the simulated administrator requests. They are drawn from the current map, so most are valid. */
 import type { Random } from '../machine/random.ts'
-import { type Terms, whyNot } from '../modes/sharded/changes.ts'
-import { NOTHING_KEPT } from '../modes/sharded/kept.ts'
-import { type Placement, placeNamed } from '../modes/sharded/placement.ts'
-import { type PlacedPart, partAt, type ShardMap } from '../modes/sharded/shard-map.ts'
-import type { Held } from './sharded-ledger.ts'
-import type { Ask } from './trial.ts'
+import { type ClusterLayout, validateMapChange } from '../modes/sharded/changes.ts'
+import { EMPTY_CONTROLLER_STATE } from '../modes/sharded/kept.ts'
+import { type Placement, parseSplitPoint } from '../modes/sharded/placement.ts'
+import { type AssignedShard, type ShardMap, shardAt } from '../modes/sharded/shard-map.ts'
+import type { ShardHolding } from './sharded-ledger.ts'
+import type { ClientRequest } from './trial.ts'
 
-type Kind = 'move' | 'split' | 'merge' | 'rebalance' | 'blind'
+type MapChangeKind = 'move' | 'split' | 'merge' | 'rebalance' | 'blind'
 
-/** The chance that an order is about the same place as the one before: a part returns, or moves after a merge. */
-const SAME_PLACE = 0.55
+/** The chance that a change targets the same position as the previous one, so that shards migrate back or move after a merge. */
+const SAME_POSITION_CHANCE = 0.55
 
-export class OrderMix {
-  readonly #terms: Terms
-  /** Each kind as many times as its weight in this seed. */
-  readonly #kinds: readonly Kind[]
-  #place: string | null = null
+export class MapChangeGenerator {
+  readonly #layout: ClusterLayout
+  /** Each kind of change, repeated by its weight in this seed. */
+  readonly #kinds: readonly MapChangeKind[]
+  #lastPosition: string | null = null
 
-  constructor(terms: Terms, random: Random) {
-    const some = (kind: Kind, weights: readonly number[]): Kind[] => Array.from({ length: random.pick(weights) }, () => kind)
-    this.#terms = terms
+  constructor(layout: ClusterLayout, random: Random) {
+    const weighted = (kind: MapChangeKind, weights: readonly number[]): MapChangeKind[] =>
+      Array.from({ length: random.pick(weights) }, () => kind)
+    this.#layout = layout
     this.#kinds = [
-      ...some('move', [3, 6]),
-      ...some('split', [0, 6, 10]),
-      ...some('merge', [0, 3, 6]),
-      ...some('rebalance', [0, 1, 3]),
-      ...some('blind', [0, 1, 2]),
+      ...weighted('move', [3, 6]),
+      ...weighted('split', [0, 6, 10]),
+      ...weighted('merge', [0, 3, 6]),
+      ...weighted('rebalance', [0, 1, 3]),
+      ...weighted('blind', [0, 1, 2]),
     ]
   }
 
-  /** `places`: where the keys are. Null if nothing fits the map. */
-  draw(map: ShardMap, places: readonly string[], random: Random): Ask | null {
+  /** `positions` are those of the written keys. Returns null if no change is possible. */
+  draw(map: ShardMap, positions: readonly string[], random: Random): ClientRequest | null {
     if (map.parts.length === 0) return null
-    if (this.#place === null || !random.chance(SAME_PLACE)) this.#place = random.pick([...places, random.pick(map.parts).from])
-    const part = partAt(map, this.#place) ?? random.pick(map.parts)
+    if (this.#lastPosition === null || !random.chance(SAME_POSITION_CHANCE))
+      this.#lastPosition = random.pick([...positions, random.pick(map.parts).from])
+    const shard = shardAt(map, this.#lastPosition) ?? random.pick(map.parts)
     const kind = random.pick(this.#kinds)
-    if (kind === 'blind') return this.#blind(part, random)
+    if (kind === 'blind') return this.#drawUnchecked(shard, random)
     // A single slot cannot be split, but two that were merged can.
     const choices = [kind, kind === 'split' ? 'merge' : 'move', 'move', 'rebalance'] as const
-    const possible = choices.map((one) => this.possible(one, map, part, places)).find((orders) => orders.length > 0)
+    const possible = choices.map((choice) => this.validChanges(choice, map, shard, positions)).find((changes) => changes.length > 0)
     return possible === undefined ? null : random.pick(possible)
   }
 
-  /** The orders of this kind that the controller would accept. A split is at one of `places`, or at the start of a slot. */
-  possible(kind: Exclude<Kind, 'blind'>, map: ShardMap, part: PlacedPart, places: readonly string[]): readonly Ask[] {
-    const { id } = part
-    const { all } = this.#terms
-    const at = map.parts.indexOf(part)
+  /** Returns the changes of this kind that the controller would accept. A split is at one of `positions`, or at the start of a slot. */
+  validChanges(
+    kind: Exclude<MapChangeKind, 'blind'>,
+    map: ShardMap,
+    shard: AssignedShard,
+    positions: readonly string[],
+  ): readonly ClientRequest[] {
+    const { id } = shard
+    const { allGroups: all } = this.#layout
+    const at = map.parts.indexOf(shard)
     const neighbours = map.parts.filter((_, i) => Math.abs(i - at) === 1)
-    const nextSlot = String(Number(part.from) + 1)
-    const cuts = this.#terms.placement === 'range' ? places : [...places, nextSlot]
-    const orders = {
-      move: () => all.filter((group) => group !== part.group).map((value) => ({ f: 'move', key: id, value })),
-      split: () => cuts.map((value) => ({ f: 'split', key: id, value })),
+    const nextSlot = String(Number(shard.from) + 1)
+    const splitPoints = this.#layout.placement === 'range' ? positions : [...positions, nextSlot]
+    const changes = {
+      move: () => all.filter((group) => group !== shard.group).map((value) => ({ f: 'move', key: id, value })),
+      split: () => splitPoints.map((value) => ({ f: 'split', key: id, value })),
       merge: () =>
         neighbours.flatMap((other) =>
           [
@@ -63,13 +70,13 @@ export class OrderMix {
         ),
       rebalance: () => all.map((key) => ({ f: map.groups.includes(key) ? 'drain' : 'grow', key, value: null })),
     }[kind]()
-    const kept = { ...NOTHING_KEPT, map }
-    return orders.filter(({ f, key, value }) => whyNot(kept, { f, key, value: value ?? '' }, this.#terms) === null)
+    const state = { ...EMPTY_CONTROLLER_STATE, map }
+    return changes.filter(({ f, key, value }) => validateMapChange(state, { f, key, value: value ?? '' }, this.#layout) === null)
   }
 
-  /** Mostly refused; the invariants notice if one is accepted that must not be. */
-  #blind({ id, from }: PlacedPart, random: Random): Ask {
-    const group = `g${random.between(1, this.#terms.all.length + 1)}`
+  /** Draws a change without validating it. Most are refused; the invariants catch one that is wrongly accepted. */
+  #drawUnchecked({ id, from }: AssignedShard, random: Random): ClientRequest {
+    const group = `g${random.between(1, this.#layout.allGroups.length + 1)}`
     return random.pick([
       { f: 'move', key: id, value: group },
       { f: random.pick(['grow', 'drain']), key: group, value: null },
@@ -79,19 +86,19 @@ export class OrderMix {
   }
 }
 
-/** Whether the groups are as the order wants them. */
-export function isCarriedOut({ f, key, value }: Ask, held: readonly Held[], placement: Placement): boolean {
-  const open = held.filter(({ part }) => part.standing === 'open')
-  const named = open.find(({ part }) => part.id === key)
+/** Whether the groups' shards reflect the requested change. */
+export function isCarriedOut({ f, key, value }: ClientRequest, held: readonly ShardHolding[], placement: Placement): boolean {
+  const open = held.filter(({ part: shard }) => shard.standing === 'open')
+  const named = open.find(({ part: shard }) => shard.id === key)
   switch (f) {
     case 'move':
       return named?.group === value
     case 'drain':
       return open.every(({ group }) => group !== key)
     case 'split':
-      return named !== undefined && named.part.to === placeNamed(String(value), placement)
+      return named !== undefined && named.part.to === parseSplitPoint(String(value), placement)
     case 'merge':
-      return held.filter(({ part }) => part.id === key || part.id === value).length < 2
+      return held.filter(({ part: shard }) => shard.id === key || shard.id === value).length < 2
     default:
       return true
   }

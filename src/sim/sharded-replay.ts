@@ -1,54 +1,53 @@
 /**
- * Two things may happen to a group at any moment: a server restores a snapshot, and an order of an earlier controller arrives late. A
- * seed seldom has both at the moment that matters, so this probe tries both on the reference replica after a group's parts change.
+ * At any time a server may restore a snapshot, or an earlier controller's command may arrive late. A seed rarely does either at the
+ * critical moment, so this probe tries both on the reference replica after a group's shards change.
  */
-import type { Change } from '../modes/led/state-machine.ts'
-import { Keys } from '../modes/led/stores/keys.ts'
-import type { OwnedParts } from '../modes/sharded/owned-parts.ts'
+import type { StoreCommand } from '../modes/led/state-machine.ts'
+import { KvStore } from '../modes/led/stores/keys.ts'
+import type { ShardStateMachine } from '../modes/sharded/owned-parts.ts'
 import { Violation } from './monitor.ts'
 
-export type MakeParts = (keys: Keys) => OwnedParts
+export type ShardStateMachineFactory = (keys: KvStore) => ShardStateMachine
 
-/** The state of one group. */
-export interface Shelf {
+export interface GroupShardState {
   readonly group: string
-  readonly keys: Keys
-  readonly parts: OwnedParts
+  readonly keys: KvStore
+  readonly parts: ShardStateMachine
 }
 
-/** A rebalancing is dozens of similar moves, so after this many changes of a group only a sample is probed. */
+/** A rebalancing is dozens of similar migrations, so after this many changes of a group only a sample is probed. */
 const ALWAYS_PROBED = 16
-/** Odd, so that the sample has each step of a move. */
+/** An odd stride, so that the sample includes every step of a migration. */
 const SAMPLE_EVERY = 7
-/** Orders about other parts that are replayed as well. */
-const RECENT_ORDERS = 6
+const RECENT_COMMANDS = 6
 
 export class ReplayProbe {
-  readonly #shelf: Shelf
-  readonly #makeParts: MakeParts
-  /** The orders that changed something, oldest first. */
-  readonly #orders: Change[] = []
+  readonly #groupState: GroupShardState
+  readonly #createShards: ShardStateMachineFactory
+  /** The commands that changed the group's state, oldest first. */
+  readonly #commands: StoreCommand[] = []
 
-  constructor(shelf: Shelf, makeParts: MakeParts) {
-    this.#shelf = shelf
-    this.#makeParts = makeParts
+  constructor(groupState: GroupShardState, createShards: ShardStateMachineFactory) {
+    this.#groupState = groupState
+    this.#createShards = createShards
   }
 
-  /** `order` has just changed the group. `check` gets a copy restored from a snapshot. */
-  after(order: Change, check: (restored: OwnedParts) => void): void {
-    const count = this.#orders.push(order)
+  /** Probes the group after `command` has changed it. `check` gets a copy restored from a snapshot. */
+  after(command: StoreCommand, check: (restored: ShardStateMachine) => void): void {
+    const count = this.#commands.push(command)
     if (count > ALWAYS_PROBED && count % SAMPLE_EVERY !== 0) return
-    const { group, keys, parts } = this.#shelf
-    const copiedKeys = new Keys()
+    const { group, keys, parts } = this.#groupState
+    const copiedKeys = new KvStore()
     copiedKeys.restore(keys.snapshot())
-    const restored = this.#makeParts(copiedKeys)
+    const restored = this.#createShards(copiedKeys)
     restored.restore(parts.snapshot())
-    const state = describe(parts)
-    if (describe(restored) !== state) throw new Violation('restored alike', `a snapshot of ${group} does not restore the parts that it has`)
+    const state = fingerprint(parts)
+    if (fingerprint(restored) !== state)
+      throw new Violation('restored alike', `a snapshot of ${group} does not restore the parts that it has`)
     check(restored)
-    for (const late of this.#orders.filter(({ key }, i) => i === 0 || key === order.key || i >= count - RECENT_ORDERS)) {
+    for (const late of this.#commands.filter(({ key }, i) => i === 0 || key === command.key || i >= count - RECENT_COMMANDS)) {
       const [answer, restoredAnswer] = [parts.apply(late), restored.apply(late)]
-      if (describe(parts) !== state)
+      if (fingerprint(parts) !== state)
         throw new Violation('late orders', `a late copy of ${late.f} ${late.key} would change the parts of ${group}`)
       if (answer.status === restoredAnswer.status && answer.value === restoredAnswer.value) continue
       const answers = `${answer.status}, but after a snapshot and a restore ${restoredAnswer.status}`
@@ -57,6 +56,6 @@ export class ReplayProbe {
   }
 }
 
-function describe({ holdings }: OwnedParts): string {
+function fingerprint({ heldShards: holdings }: ShardStateMachine): string {
   return holdings.map(({ id, from, to, version, standing, pieces }) => `${id} ${from} ${to} ${version} ${standing} ${pieces.length}`).join()
 }

@@ -1,66 +1,64 @@
-/** Recognises the rare situations of a group in what its committed entries do. */
+/** Detects a group's rare situations, for coverage, from the effects of its committed entries. */
 import { reached } from '../machine/situations.ts'
-import type { Change, StoreAnswer } from '../modes/led/state-machine.ts'
-import type { Holding } from '../modes/sharded/owned-parts.ts'
+import type { StoreCommand, StoreResponse } from '../modes/led/state-machine.ts'
+import type { HeldShard } from '../modes/sharded/owned-parts.ts'
 import { situations } from '../modes/sharded/situations.ts'
-import type { Site } from './sharded-writes.ts'
+import type { WriteSite } from './sharded-writes.ts'
 
-interface Admitted {
+interface WriteObservation {
   readonly group: string
-  /** The group's part that has the key. */
-  readonly here: Holding | undefined
-  /** Null if the write runs. */
-  readonly answer: StoreAnswer | null
-  /** Where the write ran before. */
-  readonly first: Site | null
+  /** The group's shard that contains the key. */
+  readonly shard: HeldShard | undefined
+  /** The refusal or cached result; null if the write is applied. */
+  readonly answer: StoreResponse | null
+  /** The group and shard where the write was first applied, if this is a retry. */
+  readonly firstSite: WriteSite | null
 }
 
-interface Obeyed {
+interface CommandObservation {
   readonly group: string
-  readonly order: Change
-  readonly answer: StoreAnswer
-  /** A part that changed is in both lists. */
-  readonly added: readonly Holding[]
-  readonly removed: readonly Holding[]
-  /** The keys with a value in these parts. */
-  readonly live: readonly string[]
+  readonly command: StoreCommand
+  readonly answer: StoreResponse
+  /** A shard that changed is in both `added` and `removed`. */
+  readonly added: readonly HeldShard[]
+  readonly removed: readonly HeldShard[]
+  /** The keys that have a value in the affected shards. */
+  readonly liveKeys: readonly string[]
 }
 
 const REPEATABLE: readonly string[] = ['part-freeze', 'part-give', 'part-drop', 'part-split', 'part-merge']
 
 export class GroupSituations {
-  /** By group, then by part: the keys that it had when the group dropped it. */
+  /** The keys that each shard had when a group dropped it, by group and shard. */
   readonly #dropped = new Map<string, Map<string, readonly string[]>>()
-  /** By part: the order that last changed its bounds. */
+  /** The kind of command that last changed each shard's bounds. */
   readonly #reshapedBy = new Map<string, string>()
-  /** By group: the version of the last claim. */
   readonly #claims = new Map<string, number>()
 
-  wrote({ group, here, answer, first }: Admitted): void {
-    if (here?.standing === 'frozen') reached(situations.writeWhileFrozen)
-    if (here?.standing !== 'open' || answer === null || first === null || first.group === group) return
+  onWrite({ group, shard, answer, firstSite }: WriteObservation): void {
+    if (shard?.standing === 'frozen') reached(situations.writeWhileFrozen)
+    if (shard?.standing !== 'open' || answer === null || firstSite === null || firstSite.group === group) return
     reached(situations.retryAfterMove)
-    if (first.part !== here.id) reached(situations.retryAfterReshape)
+    if (firstSite.part !== shard.id) reached(situations.retryAfterReshape)
   }
 
-  /** A server of the group loaded a snapshot. */
-  restored(group: string, hasMovingPart: boolean): void {
+  onSnapshotRestored(group: string, hasMovingPart: boolean): void {
     if (this.#dropped.has(group)) reached(situations.restoredAfterDrop)
     if (hasMovingPart) reached(situations.restoredInMove)
   }
 
-  obeyed(obeyed: Obeyed): void {
-    const { group, order, answer, added, removed } = obeyed
+  onCommand(observation: CommandObservation): void {
+    const { group, command, answer, added, removed } = observation
     if (answer.status === 'old-map') reached(situations.staleOrderRefused)
-    else if (order.f === 'part-claim') {
+    else if (command.f === 'part-claim') {
       if ('newest' in JSON.parse(answer.value ?? '{}')) reached(situations.claimRefused)
-      else this.#claims.set(group, versionOf(order))
-    } else if (added.length + removed.length > 0) this.#changed(obeyed)
-    else if (REPEATABLE.includes(order.f)) reached(situations.stepRepeated)
+      else this.#claims.set(group, versionOf(command))
+    } else if (added.length + removed.length > 0) this.#onShardsChanged(observation)
+    else if (REPEATABLE.includes(command.f)) reached(situations.stepRepeated)
   }
 
-  #changed({ group, order, added, live }: Obeyed): void {
-    const { f, key: part } = order
+  #onShardsChanged({ group, command, added, liveKeys }: CommandObservation): void {
+    const { f, key: shardId } = command
     if (f === 'part-freeze') reached(situations.partFrozen)
     if (f === 'part-thaw') reached(situations.partThawed)
     if (f === 'part-split' || f === 'part-merge') {
@@ -68,25 +66,25 @@ export class GroupSituations {
       for (const { id } of added) this.#reshapedBy.set(id, f)
     }
     if (f === 'part-drop') {
-      reached(versionOf(order) === this.#claims.get(group) ? situations.copyDiscarded : situations.partDropped)
-      this.#dropped.set(group, (this.#dropped.get(group) ?? new Map<string, readonly string[]>()).set(part, live))
+      reached(versionOf(command) === this.#claims.get(group) ? situations.copyDiscarded : situations.partDropped)
+      this.#dropped.set(group, (this.#dropped.get(group) ?? new Map<string, readonly string[]>()).set(shardId, liveKeys))
     }
     if (f !== 'part-give') return
     if (added[0]?.standing === 'coming') reached(situations.pieceStored)
-    else this.#arrived(group, part, live)
+    else this.#onShardArrived(group, shardId, liveKeys)
   }
 
-  #arrived(group: string, part: string, live: readonly string[]): void {
+  #onShardArrived(group: string, shardId: string, liveKeys: readonly string[]): void {
     reached(situations.partArrived)
-    const reshape = this.#reshapedBy.get(part)
+    const reshape = this.#reshapedBy.get(shardId)
     if (reshape !== undefined) reached(reshape === 'part-split' ? situations.splitThenMoved : situations.mergedThenMoved)
-    const had = this.#dropped.get(group)?.get(part)
+    const had = this.#dropped.get(group)?.get(shardId)
     if (had === undefined) return
     reached(situations.partReturned)
-    if (reshape === undefined && had.some((key) => !live.includes(key))) reached(situations.returnedWithoutKey)
+    if (reshape === undefined && had.some((key) => !liveKeys.includes(key))) reached(situations.returnedWithoutKey)
   }
 }
 
-function versionOf({ value }: Change): number {
+function versionOf({ value }: StoreCommand): number {
   return (JSON.parse(String(value)) as { readonly version: number }).version
 }

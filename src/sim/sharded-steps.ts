@@ -3,41 +3,40 @@ import type { EndpointId, OperationResult } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import { MS, SECOND } from '../machine/time.ts'
 import { groupOf } from '../modes/sharded/shard-map.ts'
-import { readController } from '../modes/sharded/view.ts'
-import type { Arena } from './arena.ts'
+import { asShardControllerStatus } from '../modes/sharded/view.ts'
+import type { FaultInjector } from './arena.ts'
 import type { FaultScript } from './scripted-fault.ts'
 import { REPLICAS } from './sharded-groups.ts'
-import type { Ask } from './trial.ts'
+import type { ClientRequest } from './trial.ts'
 
-export type Steps<T> = Generator<number, T, void>
+export type FaultScriptSteps<T> = Generator<number, T, void>
 
 const POLL_US = 5 * MS
-/** A script gives up a step after this: random faults go on meanwhile, and may have made it impossible. */
-const PATIENCE_US = 2 * SECOND
+/** A script abandons a step after this long, since concurrent random faults may have made it impossible. */
+const STEP_TIMEOUT_US = 2 * SECOND
 
-export class ScriptRunner {
+export class FaultScriptRunner {
   readonly script: FaultScript
-  readonly arena: Arena
+  readonly arena: FaultInjector
   readonly random: Random
   readonly controllers: readonly EndpointId[]
-  /** Each opens the links of one cut that is still in force. */
-  readonly #menders = new Set<() => void>()
+  readonly #healers = new Set<() => void>()
 
   constructor(script: FaultScript) {
     this.script = script
-    this.arena = script.arena
+    this.arena = script.injector
     this.random = script.random
-    this.controllers = script.arena.helpers.map(({ id }) => id)
+    this.controllers = script.injector.helpers.map(({ id }) => id)
   }
 
-  /** However the steps end, their cuts are mended. */
-  run(steps: Steps<void>, done: () => void): void {
+  /** Runs the steps, and heals their partitions however they end. */
+  run(steps: FaultScriptSteps<void>, done: () => void): void {
     const step = steps.next()
     if (step.done !== true) {
       this.script.after(step.value, () => this.run(steps, done))
       return
     }
-    for (const mend of this.#menders) mend()
+    for (const heal of this.#healers) heal()
     done()
   }
 
@@ -45,46 +44,48 @@ export class ScriptRunner {
     return this.arena.nodes.flatMap(({ id }) => (groupOf(id, REPLICAS) === group ? [id] : []))
   }
 
-  decides(controller: EndpointId): boolean {
-    return readController(this.arena.helpers.find(({ id }) => id === controller)?.inspect({ what: 'status' }))?.role === 'controller'
+  isActiveController(controller: EndpointId): boolean {
+    return (
+      asShardControllerStatus(this.arena.helpers.find(({ id }) => id === controller)?.inspect({ what: 'status' }))?.role === 'controller'
+    )
   }
 
-  /** Cuts one direction. Returns a function that mends it early. */
+  /** Blocks the links in one direction. Returns a function that heals them early. */
   cut(senders: readonly EndpointId[], receivers: readonly EndpointId[]): () => void {
     const change = (how: 'cut' | 'join'): void => {
       for (const from of senders) for (const to of receivers) this.arena.network[how](from, to)
     }
-    const mend = (): void => {
-      if (this.#menders.delete(mend)) change('join')
+    const heal = (): void => {
+      if (this.#healers.delete(heal)) change('join')
     }
-    this.arena.say(`cut ${senders.join(' ')} > ${receivers.join(' ')}`)
+    this.arena.log(`cut ${senders.join(' ')} > ${receivers.join(' ')}`)
     change('cut')
-    this.#menders.add(mend)
-    return mend
+    this.#healers.add(heal)
+    return heal
   }
 
-  /** False if the condition does not come true in time. */
-  *until(holds: () => boolean): Steps<boolean> {
-    for (let waitedUs = 0; !holds(); waitedUs += POLL_US) {
-      if (waitedUs >= PATIENCE_US) return false
+  /** Returns false if the condition does not become true in time. */
+  *until(condition: () => boolean): FaultScriptSteps<boolean> {
+    for (let waitedUs = 0; !condition(); waitedUs += POLL_US) {
+      if (waitedUs >= STEP_TIMEOUT_US) return false
       yield POLL_US
     }
     return true
   }
 
   /** Sends a request unless the client is busy, and does not wait for the answer. */
-  begin(client: EndpointId, ask: Ask, timeoutUs = PATIENCE_US): { hasEnded(): boolean } {
+  begin(client: EndpointId, request: ClientRequest, timeoutUs = STEP_TIMEOUT_US): { hasEnded(): boolean } {
     let hasEnded = false
-    const isSent = this.script.ask(client, ask, timeoutUs, () => {
+    const isSent = this.script.ask(client, request, timeoutUs, () => {
       hasEnded = true
     })
     return { hasEnded: () => hasEnded || !isSent }
   }
 
   /** Waits until the client is free, sends the request, and waits for the answer. */
-  *succeeds(client: EndpointId, ask: Ask): Steps<boolean> {
+  *succeeds(client: EndpointId, request: ClientRequest): FaultScriptSteps<boolean> {
     const results: OperationResult[] = []
-    if (yield* this.until(() => this.script.ask(client, ask, PATIENCE_US, (result) => results.push(result))))
+    if (yield* this.until(() => this.script.ask(client, request, STEP_TIMEOUT_US, (result) => results.push(result))))
       yield* this.until(() => results.length > 0)
     return results[0]?.outcome === 'ok'
   }

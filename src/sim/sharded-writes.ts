@@ -1,47 +1,47 @@
-/** Every write that ran in any group, and the rules about it: it runs once, and its client is told the truth. */
+/** Records every write applied in any group, and checks that each is applied once and that its client reports the true outcome. */
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
-import type { Change, KeyOwner, StoreAnswer } from '../modes/led/state-machine.ts'
+import type { ShardOwner, StoreCommand, StoreResponse } from '../modes/led/state-machine.ts'
 import { Violation } from './monitor.ts'
 
-export interface Site {
+export interface WriteSite {
   readonly group: string
   readonly part: string
 }
 
-interface Write {
-  readonly change: Change
-  readonly answer: StoreAnswer
-  readonly site: Site
+interface AppliedWrite {
+  readonly change: StoreCommand
+  readonly answer: StoreResponse
+  readonly site: WriteSite
 }
 
-/** A client names its operations `c1.LIFE.NUMBER`, counting from 1. A simulated client has one life. */
-function numberOf({ op = '' }: Change): number {
+/** Operation ids are `c1.INCARNATION.SEQUENCE`, counted from 1. A simulated client never restarts. */
+function sequenceOf({ op = '' }: StoreCommand): number {
   return Number(op.slice(op.lastIndexOf('.') + 1))
 }
 
 export class WriteLedger {
-  /** By `client number`. */
-  readonly #writes = new Map<string, Write>()
-  /** `client number` of the writes that were reported as failed. */
+  /** Applied writes, keyed by client and sequence number. */
+  readonly #writes = new Map<string, AppliedWrite>()
+  /** The writes that were reported as failed, as client and sequence number. */
   readonly #failed = new Set<string>()
-  /** By key, then by client: the last write that ran. */
-  readonly #last = new Map<string, Map<EndpointId, Write>>()
-  /** By client: the highest number that ran. */
+  /** The last applied write of each client, by key. */
+  readonly #last = new Map<string, Map<EndpointId, AppliedWrite>>()
+  /** Each client's highest applied sequence number. */
   readonly #newest = new Map<EndpointId, number>()
 
-  whereItRan(change: Change): Site | null {
-    return this.#writes.get(`${change.client} ${numberOf(change)}`)?.site ?? null
+  firstSiteOf(change: StoreCommand): WriteSite | null {
+    return this.#writes.get(`${change.client} ${sequenceOf(change)}`)?.site ?? null
   }
 
-  /** The number of the client's newest write that ran; 0 if none did. */
+  /** Returns the sequence number of the client's newest applied write, or 0 if there is none. */
   newestOf(client: EndpointId): number {
     return this.#newest.get(client) ?? 0
   }
 
-  ran(change: Change, answer: StoreAnswer, site: Site): void {
+  recordApplied(change: StoreCommand, answer: StoreResponse, site: WriteSite): void {
     const { client, f, key, op } = change
     if (op === undefined) return
-    const name = `${client} ${numberOf(change)}`
+    const name = `${client} ${sequenceOf(change)}`
     const first = this.#writes.get(name)
     if (first !== undefined)
       throw new Violation('exactly once', `${f} ${key} of ${client} ran in ${first.site.group}, and again in ${site.group}`)
@@ -49,12 +49,12 @@ export class WriteLedger {
       throw new Violation('true outcome', `${f} ${key} ran in ${site.group} after ${client} reported that it failed`)
     const write = { change, answer, site }
     this.#writes.set(name, write)
-    this.#last.set(key, (this.#last.get(key) ?? new Map<EndpointId, Write>()).set(client, write))
-    this.#newest.set(client, Math.max(numberOf(change), this.#newest.get(client) ?? 0))
+    this.#last.set(key, (this.#last.get(key) ?? new Map<EndpointId, AppliedWrite>()).set(client, write))
+    this.#newest.set(client, Math.max(sequenceOf(change), this.#newest.get(client) ?? 0))
   }
 
-  /** The client reports the end of its operation with this number, which is a write. */
-  reported(client: EndpointId, number: number, { outcome, why }: OperationResult): void {
+  /** Checks the outcome that a client reports for a write against what the groups applied. */
+  checkReportedOutcome(client: EndpointId, number: number, { outcome, why }: OperationResult): void {
     const name = `${client} ${number}`
     const write = this.#writes.get(name)
     const tookEffect = write?.answer.status === 'ok'
@@ -65,13 +65,15 @@ export class WriteLedger {
     this.#failed.add(name)
   }
 
-  /** The owner of a key would not run any client's last write of it again, and still has the answer if the client may wait for it. */
-  areKnownTo(group: string, owner: KeyOwner, key: string): void {
+  /**
+   * A key's owner must not reapply any client's last write of that key, and must still have its result if the client may be waiting for it.
+   */
+  checkDeduplication(group: string, owner: ShardOwner, key: string): void {
     for (const [client, { change, answer }] of this.#last.get(key) ?? []) {
-      const again = owner.instead(change)
-      const mayWait = numberOf(change) === this.#newest.get(client)
-      if (again !== null && (!mayWait || (again.status === answer.status && again.value === answer.value))) continue
-      const retry = again === null ? 'run it again' : 'give another answer'
+      const retryResult = owner.intercept(change)
+      const mayWait = sequenceOf(change) === this.#newest.get(client)
+      if (retryResult !== null && (!mayWait || (retryResult.status === answer.status && retryResult.value === answer.value))) continue
+      const retry = retryResult === null ? 'run it again' : 'give another answer'
       throw new Violation('deduplication travels', `${group} owns ${key}, and if ${client} retried its ${change.f} it would ${retry}`)
     }
   }

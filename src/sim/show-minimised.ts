@@ -1,9 +1,9 @@
-/** `splitbrain sim --minimise`: what is left of a failing seed, as rows that a person can follow. */
+/** `splitbrain sim --minimise`: shrinks a failing seed and prints the trace of the result. */
 import type { Mode } from '../modes/mode.ts'
-import { type Minimised, minimise } from './minimise.ts'
+import { type ShrinkResult, shrinkSeed } from './minimise.ts'
 import { simulate } from './simulate.ts'
 
-interface Request {
+interface MinimiseArgs {
   readonly mode: Mode
   readonly seed: number
   readonly bug?: string
@@ -15,23 +15,23 @@ const HOW_TO_READ = [
   'Rows after "peace" are a last test that the cluster works. Its cuts and operations are not counted below.',
 ]
 
-/** 0: the seed breaks nothing; 1: it does, and was made small. */
-export function showMinimised({ mode, seed, bug }: Request, print: (line: string) => void): number {
-  const broken = { mode, seed, ...(bug !== undefined && { bug }) }
-  const found = minimise(broken)
-  if (found === null) {
+/** Returns the exit code: 0 if the seed passes, 1 if it fails and was shrunk. */
+export function runMinimiseCommand({ mode, seed, bug }: MinimiseArgs, print: (line: string) => void): number {
+  const failing = { mode, seed, ...(bug !== undefined && { bug }) }
+  const shrunk = shrinkSeed(failing)
+  if (shrunk === null) {
     print(`seed ${seed} breaks no rule: there is nothing to make smaller`)
     return 0
   }
-  const { recorded, changes, result } = found
-  simulate({ ...broken, recorded, changes, onRow: print })
+  const { recorded, changes, result } = shrunk
+  simulate({ ...failing, recorded, changes, onRow: print })
   for (const line of HOW_TO_READ) print(line)
   print(`${result.violation?.invariant}: ${result.violation?.why}`)
-  print(`seed ${seed}: ${result.scenario}; ${left(found)}`)
+  print(`seed ${seed}: ${result.scenario}; ${formatShrinkSummary(shrunk)}`)
   return 1
 }
 
-function left({ before, after, calmed, runs }: Minimised): string {
-  const things = `${after.faults} of ${before.faults} faults and ${after.asks} of ${before.asks} operations are left`
-  return `${things}${calmed.length === 0 ? '' : `, with ${calmed.join(', ')}`} (${runs} runs)`
+function formatShrinkSummary({ before, after, simplifications: calmed, runs }: ShrinkResult): string {
+  const counts = `${after.faults} of ${before.faults} faults and ${after.asks} of ${before.asks} operations are left`
+  return `${counts}${calmed.length === 0 ? '' : `, with ${calmed.join(', ')}`} (${runs} runs)`
 }

@@ -1,34 +1,37 @@
-/** `splitbrain sim --mutants`: a line for each known-bad variant, with the rule that caught it. */
-import type { Shard } from '../machine/shard.ts'
+/** `splitbrain sim --mutants`: prints each known-bad variant with the invariant that caught it. */
+import type { CiSlice } from '../machine/shard.ts'
 import type { Mode } from '../modes/mode.ts'
-import { type Mutant, runMutants } from './mutants.ts'
+import { runKnownBadVariants, type VariantResult } from './mutants.ts'
 
-interface Request {
+interface MutantsArgs {
   readonly mode: Mode
   readonly from: number
   readonly to: number
   readonly jobs?: number
   readonly workerFile?: string
-  readonly shard?: Shard
+  readonly shard?: CiSlice
 }
 
-/** 0: all were caught; 1: one escaped. */
-export async function showMutants({ mode, from, to, jobs, workerFile, shard }: Request, print: (line: string) => void): Promise<number> {
+/** Resolves to the exit code: 0 if all variants were caught, otherwise 1. */
+export async function runMutantsCommand(
+  { mode, from, to, jobs, workerFile, shard }: MutantsArgs,
+  print: (line: string) => void,
+): Promise<number> {
   const width = Math.max(...mode.bugs.map(({ name }) => name.length))
-  const mutants = await runMutants({
+  const results = await runKnownBadVariants({
     ...{ mode, from, to },
     ...(jobs !== undefined && { jobs }),
     ...(workerFile !== undefined && { workerFile }),
     ...(shard !== undefined && { shard }),
-    onMutant: (mutant) => print(`${mutant.name.padEnd(width)}  ${fate(mutant)}`),
+    onVariant: (result) => print(`${result.name.padEnd(width)}  ${formatOutcome(result)}`),
   })
-  const escaped = mutants.filter(({ caughtBy }) => caughtBy === null).map(({ name }) => name)
-  const caught = `sim: ${mutants.length - escaped.length} of ${mutants.length} known-bad variants of ${mode.name} were caught`
+  const escaped = results.filter(({ caughtBy }) => caughtBy === null).map(({ name }) => name)
+  const caught = `sim: ${results.length - escaped.length} of ${results.length} known-bad variants of ${mode.name} were caught`
   print(escaped.length === 0 ? caught : `${caught}; not caught: ${escaped.join(' ')}`)
   return escaped.length === 0 ? 0 : 1
 }
 
-function fate({ caughtBy, seed, seeds }: Mutant): string {
+function formatOutcome({ caughtBy, seed, seeds }: VariantResult): string {
   if (caughtBy === null) return `NOT caught by ${seeds} seeds`
   const after = seeds === 1 ? '1 seed' : `${seeds} seeds`
   return seed === null ? `${caughtBy}, in a scenario of its own, after ${after}` : `${caughtBy}, after ${after} (seed ${seed})`

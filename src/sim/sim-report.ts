@@ -1,23 +1,23 @@
-/** What a range of seeds came to, as `sim --json` writes it: the reports of several machines make one table. */
-import { alignedLines } from '../machine/aligned.ts'
-import { type Gaps, gapsOf } from '../machine/shard-gaps.ts'
+/** The report that `sim --json` writes for a range of seeds, and the table that joins the reports of several CI slices. */
+import { alignColumns } from '../machine/aligned.ts'
+import { findSliceGaps, type SliceGaps } from '../machine/shard-gaps.ts'
 import { fields, list, number, oneOf, optional, text } from '../stream/shapes.ts'
 import type { SituationCount } from './coverage.ts'
-import type { Summary } from './runner.ts'
+import type { SeedRangeSummary } from './runner.ts'
 
 export interface SimReport {
   readonly kind: 'sim'
   readonly mode: string
   /** `none` or a known-bad variant. */
   readonly bug: string
-  /** `A..B`, both included; `none` for a part that no seed was left for. */
+  /** The inclusive range `A..B`; `none` for an empty CI slice. */
   readonly seeds: string
-  /** Which part this is, as in `2/5`, and of which seeds; left out without `--shard`. */
+  /** The CI slice, such as `2/5`, and the full seed range. Omitted without `--shard`. */
   readonly shard?: string
   readonly allSeeds?: string
   readonly done: number
   readonly valid: number
-  /** Seeds, as those below. */
+  /** The failed, vacuous (`thin`) and undecided seeds. */
   readonly invalid: readonly number[]
   readonly thin: readonly number[]
   readonly unknown: readonly number[]
@@ -26,16 +26,16 @@ export interface SimReport {
   readonly coverage?: readonly SituationCount[]
 }
 
-type About = Pick<SimReport, 'mode' | 'bug' | 'seeds' | 'shard' | 'allSeeds' | 'coverage'>
+type ReportHeader = Pick<SimReport, 'mode' | 'bug' | 'seeds' | 'shard' | 'allSeeds' | 'coverage'>
 
-/** Of a part without a seed: `join` has to hear of it, or it counts as lost. */
-export function emptyReport(about: Omit<About, 'seeds'>): SimReport {
-  return { kind: 'sim', ...about, seeds: 'none', done: 0, valid: 0, invalid: [], thin: [], unknown: [], seconds: 0 }
+/** The report of a CI slice without seeds. `join` needs it, or counts the slice as missing. */
+export function emptySimReport(header: Omit<ReportHeader, 'seeds'>): SimReport {
+  return { kind: 'sim', ...header, seeds: 'none', done: 0, valid: 0, invalid: [], thin: [], unknown: [], seconds: 0 }
 }
 
-export function reportOf(about: About, summary: Summary): SimReport {
+export function simReportOf(header: ReportHeader, summary: SeedRangeSummary): SimReport {
   const { done, valid, invalid, thin, unknown, seconds } = summary
-  return { kind: 'sim', ...about, done, valid, invalid: invalid.map(({ seed }) => seed), thin, unknown, seconds }
+  return { kind: 'sim', ...header, done, valid, invalid: invalid.map(({ seed }) => seed), thin, unknown, seconds }
 }
 
 export const isSimReport = fields<SimReport>({
@@ -54,37 +54,37 @@ export const isSimReport = fields<SimReport>({
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
 })
 
-/** Each mode, variant and range of seeds is work of its own: a part of one does not stand in for a part of another. */
-export function simGaps(given: readonly { readonly file: string; readonly report: SimReport }[]): readonly Gaps[] {
+/** Checks each combination of mode, variant and seed range separately, since a slice of one cannot replace a slice of another. */
+export function findSimSliceGaps(given: readonly { readonly file: string; readonly report: SimReport }[]): readonly SliceGaps[] {
   const parts = given.flatMap(({ file, report: { mode, bug, shard, allSeeds } }) =>
     shard === undefined ? [] : [{ file, shards: [shard], work: `the seeds ${allSeeds} (${bug === 'none' ? mode : `${mode}, ${bug}`})` }],
   )
   return [...new Set(parts.map(({ work }) => work))].map((work) =>
-    gapsOf(
+    findSliceGaps(
       work,
-      parts.filter((one) => one.work === work),
+      parts.filter((entry) => entry.work === work),
     ),
   )
 }
 
-/** A row for each machine's part, and one for all. */
+/** Formats one row per report, and a total. */
 export function simTable(reports: readonly SimReport[]): readonly string[] {
   const sum = (pick: (report: SimReport) => number): number => reports.reduce((all, report) => all + pick(report), 0)
-  const named = (seeds: readonly number[]): string => (seeds.length === 0 ? '0' : `${seeds.length} (${seeds.join(' ')})`)
-  const rows = reports.map((one) => [
-    one.bug === 'none' ? one.mode : `${one.mode}, ${one.bug}`,
-    one.seeds,
-    String(one.done),
-    String(one.valid),
-    named(one.invalid),
-    named(one.unknown),
-    String(one.thin.length),
+  const formatSeeds = (seeds: readonly number[]): string => (seeds.length === 0 ? '0' : `${seeds.length} (${seeds.join(' ')})`)
+  const rows = reports.map((entry) => [
+    entry.bug === 'none' ? entry.mode : `${entry.mode}, ${entry.bug}`,
+    entry.seeds,
+    String(entry.done),
+    String(entry.valid),
+    formatSeeds(entry.invalid),
+    formatSeeds(entry.unknown),
+    String(entry.thin.length),
   ])
   const counts = [sum(({ done }) => done), sum(({ valid }) => valid), ...sums(reports)].map(String)
-  return alignedLines([['mode', 'seeds', 'run', 'valid', 'invalid', 'undecided', 'thin'], ...rows, ['all', '', ...counts]])
+  return alignColumns([['mode', 'seeds', 'run', 'valid', 'invalid', 'undecided', 'thin'], ...rows, ['all', '', ...counts]])
 }
 
 function sums(reports: readonly SimReport[]): readonly number[] {
-  const lists = [(one: SimReport) => one.invalid, (one: SimReport) => one.unknown, (one: SimReport) => one.thin]
-  return lists.map((pick) => reports.reduce((all, one) => all + pick(one).length, 0))
+  const lists = [(entry: SimReport) => entry.invalid, (entry: SimReport) => entry.unknown, (entry: SimReport) => entry.thin]
+  return lists.map((pick) => reports.reduce((all, entry) => all + pick(entry).length, 0))
 }

@@ -1,27 +1,27 @@
-/** One seed, one run, one verdict: chaos first, then everything is well again and must become so. */
+/** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
 import { AssertionFailed } from '../machine/assert.ts'
 import type { Mode } from '../modes/mode.ts'
 import { Violation } from './monitor.ts'
 import { ImpureCall, withPureGlobals } from './purity.ts'
-import type { Recording } from './recording.ts'
-import { Run } from './run.ts'
+import type { SimRecording } from './recording.ts'
+import { SimRun } from './run.ts'
 import type { ScenarioChanges } from './scenario.ts'
-import { Trace } from './trace.ts'
-import { drawTrial } from './trials.ts'
+import { SimTrace } from './trace.ts'
+import { drawSimTest } from './trials.ts'
 
 export interface SimOptions {
   readonly mode: Mode
   readonly seed: number
   /** A known-bad variant of the mode. */
   readonly bug?: string
-  /** Gets one row for each thing that happens. */
+  /** Receives each row of the trace. */
   onRow?(row: string): void
-  /** Faults and operations that are done instead of being drawn. */
-  readonly recorded?: Recording
-  /** What of the seed's scenario is to be otherwise. */
+  /** Faults and operations to replay instead of drawing them. */
+  readonly recorded?: SimRecording
+  /** Overrides of the seed's scenario. */
   readonly changes?: ScenarioChanges
-  /** What was done and asked, once it is over. */
-  onRecording?(recording: Recording): void
+  /** Receives the run's recording at the end. */
+  onRecording?(recording: SimRecording): void
 }
 
 export interface SimStats {
@@ -34,7 +34,7 @@ export interface SimStats {
   readonly opsFail: number
   readonly opsInfo: number
   readonly faults: number
-  /** What the mode counts: `elections`. */
+  /** Mode-specific event counts, such as `elections`. */
   readonly marks: Readonly<Record<string, number>>
   /** Names of the situations that occurred at least once. */
   readonly situations: readonly string[]
@@ -44,61 +44,61 @@ export interface SimViolation {
   readonly invariant: string
   readonly why: string
   readonly atUs: number
-  /** The last rows before it, oldest first. */
+  /** The last trace rows before the violation, oldest first. */
   readonly tail: readonly string[]
 }
 
 export interface SimResult {
   readonly seed: number
-  /** `thin`: nothing was broken, but so little happened that this says nothing. `unknown`: a checker could not decide. */
+  /** `thin`: the run is vacuous, since too few operations succeeded. `unknown`: a checker could not decide. */
   readonly verdict: 'valid' | 'invalid' | 'thin' | 'unknown'
-  /** The cluster in ten words. */
+  /** A short description of the cluster. */
   readonly scenario: string
   readonly violation?: SimViolation
-  /** Equal for equal runs. */
+  /** A hash of all events, equal for identical runs. */
   readonly traceHash: string
   readonly stats: SimStats
 }
 
-/** Values can be long. */
-const LONGEST_WHY = 1_000
+/** Reasons are truncated, since they can quote long values. */
+const MAX_REASON_CHARS = 1_000
 
 /** Deterministic: the same mode, seed and bug give the same result, byte for byte. */
 export function simulate(options: SimOptions): SimResult {
-  const trial = drawTrial(options.mode, options.seed, options.changes)
-  const trace = new Trace(options.onRow ?? null)
-  const run = new Run({ mode: options.mode, bug: options.bug ?? 'none', trial, trace, recorded: options.recorded ?? null })
-  const broken = (invariant: string, why: string): SimViolation => ({
+  const test = drawSimTest(options.mode, options.seed, options.changes)
+  const trace = new SimTrace(options.onRow ?? null)
+  const run = new SimRun({ mode: options.mode, bug: options.bug ?? 'none', test, trace, recorded: options.recorded ?? null })
+  const violationOf = (invariant: string, why: string): SimViolation => ({
     invariant,
-    why: why.slice(0, LONGEST_WHY),
+    why: why.slice(0, MAX_REASON_CHARS),
     atUs: run.nowUs,
     tail: trace.tail(),
   })
   let violation: SimViolation | undefined
-  let calm: 'valid' | 'thin' | 'unknown' = 'valid'
+  let passVerdict: 'valid' | 'thin' | 'unknown' = 'valid'
   try {
-    withPureGlobals(() => run.go())
-    const judgement = trial.judge(run.history)
-    if (judgement?.verdict.verdict === 'invalid') violation = broken(judgement.check, judgement.verdict.why)
-    else if (judgement !== null) calm = 'unknown'
-    else if (run.chaosOk < trial.floorOps) calm = 'thin'
+    withPureGlobals(() => run.execute())
+    const checkResult = test.checkHistory(run.history)
+    if (checkResult?.verdict.verdict === 'invalid') violation = violationOf(checkResult.check, checkResult.verdict.why)
+    else if (checkResult !== null) passVerdict = 'unknown'
+    else if (run.okUnderFaults < test.minOkOps) passVerdict = 'thin'
   } catch (error) {
-    const { invariant, why } = blame(error)
-    violation = broken(invariant, why)
+    const { invariant, why } = classifyError(error)
+    violation = violationOf(invariant, why)
   }
-  const verdict = violation !== undefined ? 'invalid' : calm
+  const verdict = violation !== undefined ? 'invalid' : passVerdict
   options.onRecording?.(run.recording)
   return {
     seed: options.seed,
     verdict,
-    scenario: trial.about,
+    scenario: test.description,
     ...(violation && { violation }),
     traceHash: trace.hash(),
     stats: run.stats(),
   }
 }
 
-function blame(error: unknown): { invariant: string; why: string } {
+function classifyError(error: unknown): { invariant: string; why: string } {
   if (error instanceof Violation) return { invariant: error.invariant, why: error.message }
   if (error instanceof AssertionFailed) return { invariant: 'assertion', why: error.message }
   if (error instanceof ImpureCall) return { invariant: 'purity', why: error.message }

@@ -1,18 +1,18 @@
-/** A machine that tells what passes through it. The shipped machine inside does not know. */
+/** Wraps a machine and reports each step's input and output to an observer. */
 import type { InspectQuery, Machine, Output, StepInput } from '../machine/contract.ts'
 
-export class Spy implements Machine {
+export class ObservedMachine implements Machine {
   readonly #inner: Machine
-  readonly #seen: (input: StepInput, output: Output, machine: Machine) => void
+  readonly #onStep: (input: StepInput, output: Output, machine: Machine) => void
 
-  constructor(inner: Machine, seen: (input: StepInput, output: Output, machine: Machine) => void) {
+  constructor(inner: Machine, onStep: (input: StepInput, output: Output, machine: Machine) => void) {
     this.#inner = inner
-    this.#seen = seen
+    this.#onStep = onStep
   }
 
   step(input: StepInput): Output {
     const output = this.#inner.step(input)
-    this.#seen(input, output, this.#inner)
+    this.#onStep(input, output, this.#inner)
     return output
   }
 

@@ -1,12 +1,12 @@
-/** Scripted faults for jobs in tasks: they strike in the middle of a job, which random faults seldom do. */
+/** Scripted faults for MapReduce. They strike in the middle of a job, which random faults rarely do. */
 import { MS } from '../machine/time.ts'
 import { situations } from '../modes/mapreduce/situations.ts'
 import type { FaultScript, ScriptedFault } from './scripted-fault.ts'
 
 const CHANCE = 0.05
 
-/** Every coordinator loses its disk, so the job starts again while workers still hold attempts of the same numbers. */
-function wipeCoordinators({ arena, random, after }: FaultScript): string {
+/** Wipes every coordinator, so that the job restarts while workers still hold attempts with the same numbers. */
+function wipeCoordinators({ injector: arena, random, after }: FaultScript): string {
   const coordinators = arena.helpers.filter(({ id }) => id.startsWith('q'))
   for (const coordinator of coordinators) {
     if (coordinator.state !== 'down') arena.crash(coordinator, false)
@@ -16,17 +16,17 @@ function wipeCoordinators({ arena, random, after }: FaultScript): string {
   return `wipe ${coordinators.map(({ id }) => id).join(' ')}`
 }
 
-export const tableLosses: readonly ScriptedFault[] = [situations.mapDone, situations.reduceStarted, situations.jobDone].map((on) => ({
+export const taskTableLosses: readonly ScriptedFault[] = [situations.mapDone, situations.reduceStarted, situations.jobDone].map((on) => ({
   on,
   chance: CHANCE / 2,
   play: wipeCoordinators,
 }))
 
-/** A worker restarts faster than its silence is noticed, and its earlier reports arrive after those of the new incarnation. */
+/** A worker restarts before it times out, and its earlier reports arrive after those of the new incarnation. */
 export const quickRestart: ScriptedFault = {
   on: situations.reduceStarted,
   chance: CHANCE,
-  play: ({ arena, random, after, trigger }) => {
+  play: ({ injector: arena, random, after, trigger }) => {
     const worker = arena.nodes.find(({ id, state }) => id === trigger && state === 'up')
     if (worker === undefined) return null
     for (const { id } of arena.helpers) arena.network.hold(worker.id, id)
@@ -39,11 +39,11 @@ export const quickRestart: ScriptedFault = {
   },
 }
 
-/** The coordinators hear every worker, but one that reduces cannot fetch from the others. */
-export const shuffleCut: ScriptedFault = {
+/** The coordinators can reach every worker, but a reduce worker cannot fetch from one of its sources. */
+export const shufflePartition: ScriptedFault = {
   on: situations.reduceStarted,
   chance: CHANCE,
-  play: ({ arena, random, after, trigger }) => {
+  play: ({ injector: arena, random, after, trigger }) => {
     if (trigger === null) return null
     const { id: source } = random.pick(arena.nodes)
     if (source === trigger) return null

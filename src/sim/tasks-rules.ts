@@ -1,13 +1,13 @@
-/** The rules of the coordinator's task table, judged on its status before and after a step. */
-import type { CoordinatorStatus, TaskRow } from '../modes/mapreduce/status.ts'
+/** Invariants of the coordinator's task table, checked on its status before and after a step. */
+import type { CoordinatorStatus, TaskStatus } from '../modes/mapreduce/status.ts'
 import { Violation } from './monitor.ts'
 
-function nameOf({ kind, number }: TaskRow): string {
+function nameOf({ kind, number }: TaskStatus): string {
   return `${kind} ${number}`
 }
 
-/** `before`: the table of the same execution after this process's last step, or null if it had none. */
-export function checkTable(now: CoordinatorStatus, before: CoordinatorStatus | null, hasBackups: boolean): void {
+/** `before` is the table of the same execution after this process's previous step, or null if it had none. */
+export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus | null, hasBackups: boolean): void {
   const busy = new Set<string>()
   for (const task of now.tasks) {
     const running = task.attempts.filter(([, , , state]) => state === 'running')
@@ -27,12 +27,14 @@ export function checkTable(now: CoordinatorStatus, before: CoordinatorStatus | n
   }
 }
 
-/** After a report of this incarnation of a worker, no open reduce may rest on an earlier one: its tasks and its map outputs are gone. */
+/**
+ * Once a worker has reported this incarnation, no unfinished reduce task may depend on an earlier one, whose tasks and map output are lost.
+ */
 export function checkIncarnation({ tasks, state: jobState }: CoordinatorStatus, worker: string, incarnation: number): void {
   const needsMaps = tasks.some(({ kind, isDone }) => kind === 'reduce' && !isDone)
   if (jobState === 'failed' || !needsMaps) return
   for (const task of tasks)
-    for (const [, by, life, state] of task.attempts)
-      if (by === worker && life < incarnation && (state === 'running' || (state === 'done' && task.kind === 'map')))
+    for (const [, by, attemptIncarnation, state] of task.attempts)
+      if (by === worker && attemptIncarnation < incarnation && (state === 'running' || (state === 'done' && task.kind === 'map')))
         throw new Violation('a restart loses tasks', `${nameOf(task)} counts as ${state} at ${worker}, which has restarted since`)
 }

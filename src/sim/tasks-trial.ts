@@ -1,31 +1,39 @@
-/** The other trial of jobs mode: jobs that are cut into tasks, while workers and the coordinator die, sleep and lose each other. */
+/** The simulator test of MapReduce: jobs run while workers and coordinators crash, pause and are partitioned. */
 import type { EndpointId, OperationResult } from '../machine/contract.ts'
 import { nodeIds } from '../machine/ids.ts'
-import { type Random, seeded } from '../machine/random.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
 import { MS, SECOND } from '../machine/time.ts'
-import { USUAL_WORK } from '../modes/jobs/client.ts'
+import { DEFAULT_WORK } from '../modes/jobs/client.ts'
 import { coordinatorIds } from '../modes/mapreduce/coordinator-ids.ts'
-import { findBuiltIn, runHere } from '../modes/mapreduce/functions.ts'
+import { findBuiltInJob, runSequentially } from '../modes/mapreduce/functions.ts'
 import type { Mode } from '../modes/mode.ts'
 import { Violation } from './monitor.ts'
-import { defaultSettings, drawFaults, drawNetwork, drawPace, HELPER_FAULTS, type Scenario, type ScenarioChanges } from './scenario.ts'
+import {
+  defaultSettings,
+  drawFaults,
+  drawFaultTiming,
+  drawNetwork,
+  HELPER_FAULTS,
+  type Scenario,
+  type ScenarioChanges,
+} from './scenario.ts'
 import type { ScriptedFault } from './scripted-fault.ts'
-import { quickRestart, shuffleCut, tableLosses } from './tasks-faults.ts'
-import { TasksMonitor } from './tasks-invariants.ts'
-import type { Ask, Script, Stage, Trial } from './trial.ts'
+import { quickRestart, shufflePartition, taskTableLosses } from './tasks-faults.ts'
+import { MapReduceInvariantChecker } from './tasks-invariants.ts'
+import type { ClientRequest, RecoveryPhase, SimTest, Workload } from './trial.ts'
 
 const FLOOR_OPS = 4
 const SETTLE_US = 60 * SECOND
-/** Longer than the run: a job that hangs is then still open at the end, where a timeout would hide it. */
-const PATIENT_US = 600 * SECOND
+/** Longer than the run, so that a hung job is still open at the end instead of being hidden by a timeout. */
+const UNBOUNDED_TIMEOUT_US = 600 * SECOND
 const WORDS = ['aba', 'abc', 'cd', 'b', 'dada', 'ecce', 'zz'] as const
 
-export function drawTasksTrial(mode: Mode, seed: number, changes: ScenarioChanges): Trial {
-  return new TasksTrial({ ...drawScenario(mode, seed), ...changes })
+export function drawMapReduceSimTest(mode: Mode, seed: number, changes: ScenarioChanges): SimTest {
+  return new MapReduceSimTest({ ...drawScenario(mode, seed), ...changes })
 }
 
 function drawScenario(mode: Mode, seed: number): Scenario {
-  const random = seeded(`${seed}/tasks`)
+  const random = seededRandom(`${seed}/tasks`)
   const coordinator = random.pick(['one', 'one', 'raft'])
   const settings = {
     ...defaultSettings(mode),
@@ -52,74 +60,74 @@ function drawScenario(mode: Mode, seed: number): Scenario {
       ...Object.fromEntries(helperFaults),
       'helper-wipe': coordinator === 'one' ? random.between(0, 1) : 0,
     },
-    fewestMembers: size,
-    endsLeavers: 0,
+    minMembers: size,
+    stopLeaverChance: 0,
     wipes: 0,
-    ...drawPace(random),
+    ...drawFaultTiming(random),
     keepMajority: random.chance(0.6),
-    oddLive: { backups: ['on', 'off'], work: ['5ms', '20ms,100ms'] },
-    chaosUs: random.between(4, 8) * SECOND,
-    mostChaosUs: 60 * SECOND,
+    liveSettingValues: { backups: ['on', 'off'], work: ['5ms', '20ms,100ms'] },
+    faultPhaseUs: random.between(4, 8) * SECOND,
+    maxFaultPhaseUs: 60 * SECOND,
     timerLateUs: random.pick([0, 200, 2 * MS]),
     thinkUs: random.pick([2 * MS, 40 * MS]),
-    timeoutUs: random.pick([SECOND, 3 * SECOND, PATIENT_US, PATIENT_US]),
+    timeoutUs: random.pick([SECOND, 3 * SECOND, UNBOUNDED_TIMEOUT_US, UNBOUNDED_TIMEOUT_US]),
   }
 }
 
-class TasksTrial implements Trial, Script {
+class MapReduceSimTest implements SimTest, Workload {
   readonly scenario: Scenario
-  readonly monitor: TasksMonitor
-  readonly script: Script = this
-  readonly floorOps = FLOOR_OPS
-  readonly aimedFaults: readonly ScriptedFault[]
-  readonly #pending = new Map<EndpointId, Ask>()
+  readonly checker: MapReduceInvariantChecker
+  readonly workload: Workload = this
+  readonly minOkOps = FLOOR_OPS
+  readonly scriptedFaults: readonly ScriptedFault[]
+  readonly #pending = new Map<EndpointId, ClientRequest>()
 
   constructor(scenario: Scenario) {
     this.scenario = scenario
-    this.monitor = new TasksMonitor(
+    this.checker = new MapReduceInvariantChecker(
       coordinatorIds(scenario.settings.coordinator === 'raft' ? 'raft' : 'one'),
       scenario.settings.backups === 'on',
     )
-    const random = seeded(`${scenario.seed}/task-faults`)
-    this.aimedFaults = [tableLosses, [quickRestart], [shuffleCut]].flatMap((faults) => (random.chance(0.5) ? faults : []))
+    const random = seededRandom(`${scenario.seed}/task-faults`)
+    this.scriptedFaults = [taskTableLosses, [quickRestart], [shufflePartition]].flatMap((faults) => (random.chance(0.5) ? faults : []))
   }
 
-  get about(): string {
+  get description(): string {
     const { nodes, clients, preset } = this.scenario
     return `${nodes.length} workers, ${clients.length} clients, ${preset}`
   }
 
-  next(_client: EndpointId, random: Random): Ask {
+  next(_client: EndpointId, random: Random): ClientRequest {
     const lines = Array.from({ length: random.between(1, 8) }, () => random.pick(WORDS)).join(' ')
     const options = { lines, reducers: String(random.between(1, 4)), ...(random.chance(0.3) ? { combine: 'on' } : {}) }
-    return { f: 'job', key: random.pick(['count', 'words']), value: USUAL_WORK, options }
+    return { f: 'job', key: random.pick(['count', 'words']), value: DEFAULT_WORK, options }
   }
 
-  asked(client: EndpointId, ask: Ask): void {
-    this.#pending.set(client, ask)
+  onRequest(client: EndpointId, request: ClientRequest): void {
+    this.#pending.set(client, request)
   }
 
-  ended(client: EndpointId, { outcome, value, why, facts }: OperationResult): void {
-    const ask = this.#pending.get(client)
+  onResult(client: EndpointId, { outcome, value, why, facts }: OperationResult): void {
+    const request = this.#pending.get(client)
     this.#pending.delete(client)
-    if (ask === undefined || outcome === 'info') return
-    // Faults may keep wiped coordinators from founding a new group in time. One that never forms fails the last job of the run.
-    const mayBeWiped = tableLosses.some((fault) => this.aimedFaults.includes(fault))
+    if (request === undefined || outcome === 'info') return
+    // Faults may keep wiped coordinators from bootstrapping a new group in time. If the group never forms, the run's last job fails.
+    const mayBeWiped = taskTableLosses.some((fault) => this.scriptedFaults.includes(fault))
     if (outcome === 'fail' && mayBeWiped && why?.includes('lost their disks') === true) return
-    const functions = findBuiltIn(ask.key)
-    if (outcome === 'fail' || functions === undefined) throw new Violation('a job can be done', `${ask.key} failed: ${why}`)
-    this.monitor.told(value ?? '', runHere(functions, (ask.options?.lines ?? '').split(' ')), facts ?? {})
+    const functions = findBuiltInJob(request.key)
+    if (outcome === 'fail' || functions === undefined) throw new Violation('a job can be done', `${request.key} failed: ${why}`)
+    this.checker.checkJobResult(value ?? '', runSequentially(functions, (request.options?.lines ?? '').split(' ')), facts ?? {})
   }
 
-  finish(stage: Stage): void {
+  checkRecovery(stage: RecoveryPhase): void {
     stage.settle(SETTLE_US, 'after the last fault')
-    const ask = { f: 'job', key: 'count', value: USUAL_WORK, options: { lines: 'aba abc cd' } }
-    const { value } = stage.mustAnswer(ask)
+    const request = { f: 'job', key: 'count', value: DEFAULT_WORK, options: { lines: 'aba abc cd' } }
+    const { value } = stage.mustSucceed(request)
     if (value !== 'a 3, b 2, c 2, d 1') throw new Violation('one process comes to the same', `the last job answered ${value}`)
   }
 
-  /** Its clients know what is right. */
-  judge(): null {
+  /** There is no history check, because each result is compared with a sequential run. */
+  checkHistory(): null {
     return null
   }
 }

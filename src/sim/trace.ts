@@ -1,4 +1,4 @@
-/** What a run leaves behind: a hash over everything that happened, and the last rows for people. */
+/** The trace of a simulated run: a hash over all events, and the most recent human-readable rows. */
 import { crc32 } from '../host/crc32.ts'
 
 const TAIL_ROWS = 40
@@ -17,9 +17,9 @@ const KIND_NUMBERS: Readonly<Record<TraceKind, number>> = {
   result: 9,
 }
 
-export class Trace {
+export class SimTrace {
   readonly #rows: string[] = []
-  readonly #all: ((row: string) => void) | null
+  readonly #onRow: ((row: string) => void) | null
   readonly #header = new Float64Array(4)
   readonly #headerBytes = new Uint8Array(this.#header.buffer)
   #low = 0
@@ -27,11 +27,11 @@ export class Trace {
 
   /** `onRow` gets every row as it happens (the `--trace` of one seed). */
   constructor(onRow: ((row: string) => void) | null) {
-    this.#all = onRow
+    this.#onRow = onRow
   }
 
   /** Folds one event into the hash: its time, kind, an actor's number, and any bytes. */
-  note(atUs: number, kind: TraceKind, actor: number, content: Uint8Array | string | null): void {
+  hashEvent(atUs: number, kind: TraceKind, actor: number, content: Uint8Array | string | null): void {
     this.#header[0] = atUs
     this.#header[1] = KIND_NUMBERS[kind]
     this.#header[2] = actor
@@ -41,10 +41,10 @@ export class Trace {
     this.#high = Math.imul((this.#high ^ this.#low) >>> 0, 0x85ebca6b) ^ (this.#high >>> 15)
   }
 
-  /** A row for people; only the last ones are kept. */
-  row(atUs: number, text: string): void {
+  /** Adds a human-readable row. Only the most recent rows are retained. */
+  addRow(atUs: number, text: string): void {
     const line = `${(atUs / 1000).toFixed(3).padStart(11)} ${text}`
-    this.#all?.(line)
+    this.#onRow?.(line)
     this.#rows.push(line)
     if (this.#rows.length > TAIL_ROWS * 2) this.#rows.splice(0, TAIL_ROWS)
   }
@@ -53,7 +53,7 @@ export class Trace {
     return this.#rows.slice(-TAIL_ROWS)
   }
 
-  /** Sixteen hexadecimal digits: equal for equal runs. */
+  /** Returns sixteen hex digits, equal for identical runs. */
   hash(): string {
     return [this.#high, this.#low].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
   }

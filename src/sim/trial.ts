@@ -1,68 +1,68 @@
 /**
- * What a mode brings to the simulator: how a seed's scenario is drawn, the invariants that watch it, what its clients ask and may be
- * told, and what must hold once every fault is over. The run itself, its faults and its clock are the same for all.
+ * The interface between a mode and the simulator: a seed's scenario, invariant checker and workload, and the checks of the recovery phase.
+ * The run loop, faults and clock are shared by all modes.
  */
 import type { HistoryEvent } from '../history/types.ts'
 import type { EndpointId, Operation, OperationResult } from '../machine/contract.ts'
 import type { Random } from '../machine/random.ts'
 import type { FaultView, Mode } from '../modes/mode.ts'
-import type { Arena } from './arena.ts'
-import type { Judgement } from './judge.ts'
-import type { Monitor, NodeTruth } from './monitor.ts'
+import type { FaultInjector } from './arena.ts'
+import type { HistoryCheckResult } from './judge.ts'
+import type { InvariantChecker, SimNodeView } from './monitor.ts'
 import type { Scenario, ScenarioChanges } from './scenario.ts'
 import type { ScriptedFault } from './scripted-fault.ts'
 
-export type Ask = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
+export type ClientRequest = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
 
-/** What clients ask, and the oracle that judges what they are told. One operation at a time a client. */
-export interface Script {
-  /** The next thing this client asks. */
-  next(client: EndpointId, random: Random): Ask
-  asked(client: EndpointId, ask: Ask, nowUs: number): void
-  /** Throws Violation when no honest store could have answered so. */
-  ended(client: EndpointId, result: OperationResult): void
+/** Generates client requests and checks their results. Each client has one operation in flight at a time. */
+export interface Workload {
+  /** Returns the client's next request. */
+  next(client: EndpointId, random: Random): ClientRequest
+  onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void
+  /** Throws Violation if no correct store could have returned this result. */
+  onResult(client: EndpointId, result: OperationResult): void
 }
 
-/** What a trial may do with its cluster once every fault is over. */
-export interface Stage {
+/** The operations that a test can perform on its cluster after all faults have ended. */
+export interface RecoveryPhase {
   readonly nowUs: number
-  truths(): readonly NodeTruth[]
-  /** Lets so much time pass. */
-  rest(us: number): void
-  /** Until no client waits and the monitor is content. Throws Violation when that takes longer. */
+  nodeViews(): readonly SimNodeView[]
+  /** Advances virtual time. */
+  advance(us: number): void
+  /** Runs until no client is waiting and the invariant checker reports a settled cluster. Throws Violation on timeout. */
   settle(withinUs: number, when: string): void
-  /** One operation of a client that nobody met before; it must succeed. Throws Violation, naming `when`, if it does not. */
-  mustAnswer(ask: Ask, when?: string): OperationResult
-  /** The same client, and it may fail. */
-  tryAnswer(ask: Ask, timeoutUs: number): OperationResult
-  /** Directed links between nodes, cut until `heal`. */
+  /** Runs one request from a new client. Throws Violation, quoting `when`, unless it succeeds. */
+  mustSucceed(request: ClientRequest, when?: string): OperationResult
+  /** Like `mustSucceed`, but returns a failed result instead of throwing. */
+  tryRequest(request: ClientRequest, timeoutUs: number): OperationResult
+  /** Blocks these directed links until `heal`. */
   cut(links: readonly (readonly [from: EndpointId, to: EndpointId])[]): void
   heal(): void
-  /** The cluster as a mode's prediction sees it. */
-  faults(): FaultView
+  /** Returns the current faults as input for `Mode.predictHealth`. */
+  faultView(): FaultView
 }
 
-/** One seed's trial. It keeps what it saw, so it serves once. */
-export interface Trial {
+/** The simulator test for one seed. It is stateful, so it can run only once. */
+export interface SimTest {
   readonly scenario: Scenario
-  /** The cluster in ten words. */
-  readonly about: string
-  readonly monitor: Monitor
-  readonly script: Script
-  /** Operations that must have succeeded under faults, or the seed proves nothing. */
-  readonly floorOps: number
-  /** An administrative request, drawn from the cluster's current state (`Endpoint.inspect`); null if none fits now. */
-  order?(random: Random, cluster: Pick<Arena, 'nodes' | 'helpers' | 'leader'>): Ask | null
-  /** The mode's own scripted faults that this seed has. */
-  readonly aimedFaults?: readonly ScriptedFault[]
-  /** Throws Violation for whatever is not as it must be in the end. */
-  finish(stage: Stage): void
-  /** The verdict of the checkers that people use, unless it is `valid`. */
-  judge(history: readonly HistoryEvent[]): Judgement | null
+  /** A short description of the cluster. */
+  readonly description: string
+  readonly checker: InvariantChecker
+  readonly workload: Workload
+  /** Number of operations that must succeed under faults, or the run is vacuous. */
+  readonly minOkOps: number
+  /** Draws an administrative request from the cluster's current state (`SimEndpoint.inspect`). Returns null if none applies now. */
+  drawAdminRequest?(random: Random, cluster: Pick<FaultInjector, 'nodes' | 'helpers' | 'leader'>): ClientRequest | null
+  /** The mode's own scripted faults that this seed enables. */
+  readonly scriptedFaults?: readonly ScriptedFault[]
+  /** Runs the final checks, and throws Violation if one fails. */
+  checkRecovery(phase: RecoveryPhase): void
+  /** Runs the history checkers. Returns null if all verdicts are valid. */
+  checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null
 }
 
-/** Knows nothing of known-bad variants: all of them meet the same faults. */
-export type DrawTrial = (mode: Mode, seed: number, changes: ScenarioChanges) => Trial
+/** Draws a seed's test. It does not receive the known-bad variant, so all variants meet the same faults. */
+export type SimTestFactory = (mode: Mode, seed: number, changes: ScenarioChanges) => SimTest
 
-/** The client that comes after all faults. */
+/** The client that sends the requests of the recovery phase. */
 export const FRESH_CLIENT: EndpointId = 'c90'

@@ -1,27 +1,30 @@
-/** Which trial a mode has. A mode without its own is judged as one copy of each key, by its clients' oracle and its own assertions. */
+/**
+ * Maps each mode to its simulator test. A mode without one is tested as a linearizable key-value store, by the client oracle and its own
+ * assertions.
+ */
 import type { Mode } from '../modes/mode.ts'
-import { drawAtomicTrial } from './atomic-trial.ts'
-import { drawDynamoTrial } from './dynamo-trial.ts'
-import { drawJobsTrial } from './jobs-trial.ts'
-import { plainMonitor } from './monitor.ts'
-import { drawPrimaryTrial } from './primary-trial.ts'
-import { drawRaftTrial } from './raft-trial.ts'
+import { drawKvSimTest } from './atomic-trial.ts'
+import { drawDynamoSimTest } from './dynamo-trial.ts'
+import { drawBalancingSimTest } from './jobs-trial.ts'
+import { createNoopChecker } from './monitor.ts'
+import { drawPrimarySimTest } from './primary-trial.ts'
+import { drawRaftSimTest } from './raft-trial.ts'
 import type { ScenarioChanges } from './scenario.ts'
-import { drawShardedTrial } from './sharded-trial.ts'
-import { drawTasksTrial } from './tasks-trial.ts'
-import type { DrawTrial, Trial } from './trial.ts'
+import { drawShardedSimTest } from './sharded-trial.ts'
+import { drawMapReduceSimTest } from './tasks-trial.ts'
+import type { SimTest, SimTestFactory } from './trial.ts'
 
-const TRIALS: ReadonlyMap<string, DrawTrial> = new Map([
-  ['dynamo', drawDynamoTrial],
-  // Two kinds of work, and a seed has one of them.
-  ['jobs', (mode, seed, changes) => (seed % 2 === 0 ? drawTasksTrial : drawJobsTrial)(mode, seed, changes)],
-  ['primary', drawPrimaryTrial],
-  ['sharded', drawShardedTrial],
-  ['raft', drawRaftTrial],
+const SIM_TESTS: ReadonlyMap<string, SimTestFactory> = new Map([
+  ['dynamo', drawDynamoSimTest],
+  // Jobs mode has two workloads; the seed's parity selects one.
+  ['jobs', (mode, seed, changes) => (seed % 2 === 0 ? drawMapReduceSimTest : drawBalancingSimTest)(mode, seed, changes)],
+  ['primary', drawPrimarySimTest],
+  ['sharded', drawShardedSimTest],
+  ['raft', drawRaftSimTest],
 ])
 
-const OTHERS = drawAtomicTrial(plainMonitor, { copiesAreWhole: false, servesAsPredicted: false })
+const DEFAULT_SIM_TEST = drawKvSimTest(createNoopChecker, { fullyReplicated: false, servesAsPredicted: false })
 
-export function drawTrial(mode: Mode, seed: number, changes: ScenarioChanges = {}): Trial {
-  return (TRIALS.get(mode.name) ?? OTHERS)(mode, seed, changes)
+export function drawSimTest(mode: Mode, seed: number, changes: ScenarioChanges = {}): SimTest {
+  return (SIM_TESTS.get(mode.name) ?? DEFAULT_SIM_TEST)(mode, seed, changes)
 }

@@ -1,4 +1,4 @@
-/** A worker thread of the simulator: takes seeds, answers results. */
+/** A worker thread of the simulator: runs batches of seeds and posts their results. */
 import { parentPort } from 'node:worker_threads'
 import { assert } from '../machine/assert.ts'
 import { findMode } from '../modes/registry.ts'

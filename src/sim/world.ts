@@ -1,32 +1,35 @@
-/** One cluster with its clients under virtual time: the endpoints, what lies between them, and those who watch. */
+/** The simulated world: one cluster with its clients and network under virtual time, and the event loop that drives them. */
 import { assert } from '../machine/assert.ts'
 import type { EndpointId, Machine, Operation, OperationResult, Stream } from '../machine/contract.ts'
 import { EventHeap } from '../machine/heap.ts'
-import { type Random, seeded } from '../machine/random.ts'
+import { type Random, seededRandom } from '../machine/random.ts'
 import { MS } from '../machine/time.ts'
-import { kindOf } from '../modes/kind-of.ts'
+import { helperKindOf } from '../modes/kind-of.ts'
 import type { Mode, NodeView, SettingSpec } from '../modes/mode.ts'
-import type { Arena } from './arena.ts'
-import { Chronicle } from './chronicle.ts'
-import { BentClock } from './clock.ts'
+import type { FaultInjector } from './arena.ts'
+import { TraceWriter } from './chronicle.ts'
+import { SimClock } from './clock.ts'
 import { SentMessages } from './datagram.ts'
-import { Endpoint, type Surroundings } from './endpoint.ts'
-import type { Monitor, NodeTruth } from './monitor.ts'
-import { type Held, SimNetwork } from './network.ts'
+import { SimEndpoint, type SimEnvironment } from './endpoint.ts'
+import type { InvariantChecker, SimNodeView } from './monitor.ts'
+import { type HeldDatagram, SimNetwork } from './network.ts'
 import type { MemberChange, Scenario } from './scenario.ts'
-import { Spy } from './spy.ts'
-import type { Trace } from './trace.ts'
+import { ObservedMachine } from './spy.ts'
+import type { SimTrace } from './trace.ts'
 
 export interface WorldOptions {
   readonly mode: Mode
   readonly bug: string
   readonly scenario: Scenario
-  readonly monitor: Monitor
-  readonly trace: Trace
+  readonly checker: InvariantChecker
+  readonly trace: SimTrace
   onResult(client: EndpointId, result: OperationResult): void
-  /** What changes of the members do: an operation of a client. False when it cannot be asked now. */
-  onOrder?(): string | null
-  onChange?(what: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean
+  /**
+   * Callbacks that send an administrative request or a membership change through a client. They return null or false if none can be sent
+   * now.
+   */
+  onAdminRequest?(): string | null
+  onMembershipChange?(what: MemberChange, node: EndpointId, done: (certain: boolean) => void): boolean
 }
 
 export interface WorldStats {
@@ -36,32 +39,31 @@ export interface WorldStats {
   powerCuts: number
 }
 
-/** Whether a helper of this name writes to a disk. */
 function hasDisk({ helperKinds = [] }: Mode, id: EndpointId): boolean {
-  return helperKinds.some(({ letter, disk }) => disk === true && id.startsWith(letter))
+  return helperKinds.some(({ letter, hasDisk: disk }) => disk === true && id.startsWith(letter))
 }
 
-/** No honest run comes near; a machine that spins must not hang the simulator. */
+/** No correct run comes near this limit, which stops a spinning machine from hanging the simulator. */
 const MAX_EVENTS = 3_000_000
 
-export class World implements Surroundings, Arena {
-  readonly nodes: readonly Endpoint[]
-  readonly #helpers: readonly Endpoint[]
-  readonly #clients: Endpoint[] = []
-  /** They had left, and came back with an empty disk. */
-  readonly #newcomers = new Set<EndpointId>()
+export class World implements SimEnvironment, FaultInjector {
+  readonly nodes: readonly SimEndpoint[]
+  readonly #helpers: readonly SimEndpoint[]
+  readonly #clients: SimEndpoint[] = []
+  /** Nodes that left the cluster and restarted with an empty disk. */
+  readonly #rejoinedAsNew = new Set<EndpointId>()
   readonly network: SimNetwork
   readonly stats: WorldStats = { steps: 0, messages: 0, crashes: 0, powerCuts: 0 }
   /** The endpoint whose machine is executing a step right now. */
-  running: Endpoint | null = null
+  running: SimEndpoint | null = null
   readonly #options: WorldOptions
-  readonly #chronicle: Chronicle
+  readonly #traceWriter: TraceWriter
   readonly #heap = new EventHeap()
   readonly #sent = new SentMessages()
   readonly #random: Random
-  readonly #endpoints = new Map<EndpointId, Endpoint>()
+  readonly #endpoints = new Map<EndpointId, SimEndpoint>()
   readonly #statuses = new Map<EndpointId, unknown>()
-  readonly #slow = new Map<EndpointId, number>()
+  readonly #extraSyncUs = new Map<EndpointId, number>()
   readonly #runId: number
   readonly #nodeIds: ReadonlySet<EndpointId>
   #nowUs = 0
@@ -70,17 +72,17 @@ export class World implements Surroundings, Arena {
   constructor(options: WorldOptions) {
     this.#options = options
     const { scenario } = options
-    this.#chronicle = new Chronicle({ ...options, now: () => this.#nowUs })
-    this.#random = seeded(`${scenario.seed}/world`)
-    this.network = new SimNetwork(seeded(`${scenario.seed}/network`), scenario.network)
+    this.#traceWriter = new TraceWriter({ ...options, now: () => this.#nowUs })
+    this.#random = seededRandom(`${scenario.seed}/world`)
+    this.network = new SimNetwork(seededRandom(`${scenario.seed}/network`), scenario.network)
     this.#runId = scenario.seed + 1
     this.#nodeIds = new Set([...scenario.nodes, ...scenario.spares])
-    options.monitor.attach?.((node, query) => this.#endpoint(node).inspect(query))
-    this.nodes = [...scenario.nodes, ...scenario.spares].map((id) => this.#add(id, 'node'))
-    this.#helpers = (options.mode.helpers?.(scenario.settings) ?? []).map((id) => this.#add(id, 'helper'))
+    options.checker.attach?.((node, query) => this.#endpoint(node).inspect(query))
+    this.nodes = [...scenario.nodes, ...scenario.spares].map((id) => this.#addEndpoint(id, 'node'))
+    this.#helpers = (options.mode.helpers?.(scenario.settings) ?? []).map((id) => this.#addEndpoint(id, 'helper'))
   }
 
-  // The clock and the loop.
+  // Virtual time and the event loop.
 
   now(): number {
     return this.#nowUs
@@ -90,7 +92,7 @@ export class World implements Surroundings, Arena {
     this.#heap.push(Math.max(atUs, this.#nowUs), run)
   }
 
-  /** Runs every event up to this time, then stands there. Stops early, and answers true, as soon as `done` says so. */
+  /** Runs all events up to this time, and advances the clock to it. Returns true early as soon as `done` holds. */
   runUntil(untilUs: number, done: () => boolean = () => false): boolean {
     while (this.#heap.nextAtUs <= untilUs) {
       if (done()) return true
@@ -104,111 +106,111 @@ export class World implements Surroundings, Arena {
     return done()
   }
 
-  /** One without a disk stands alone between clients and nodes, and no fault of the mix comes to it. */
-  get helpers(): readonly Endpoint[] {
+  /** The helpers that faults may hit. A single diskless helper is exempt, since it is the only path from clients to nodes. */
+  get helpers(): readonly SimEndpoint[] {
     const { mode } = this.#options
-    return this.#helpers.filter(({ id }) => hasDisk(mode, id) || kindOf(mode, id)?.several === true)
+    return this.#helpers.filter(({ id }) => hasDisk(mode, id) || helperKindOf(mode, id)?.redundant === true)
   }
 
-  // Endpoints.
+  // Endpoint lifecycle and fault injection.
 
-  /** The first configuration, and what stands before it. */
+  /** Starts the initial members and the helpers. */
   boot(): void {
     for (const node of this.nodes) if (this.#options.scenario.nodes.includes(node.id)) node.boot()
     for (const helper of this.#helpers) helper.boot()
   }
 
-  addClient(id: EndpointId): Endpoint {
-    const client = this.#add(id, 'client')
+  addClient(id: EndpointId): SimEndpoint {
+    const client = this.#addEndpoint(id, 'client')
     this.#clients.push(client)
     client.boot()
     return client
   }
 
   invoke(client: EndpointId, operation: Operation): void {
-    this.#chronicle.asks(client, operation)
+    this.#traceWriter.logRequest(client, operation)
     this.#endpoint(client).control({ type: 'invoke', operation })
   }
 
-  crash(node: Endpoint, powerCut: boolean): void {
+  crash(node: SimEndpoint, powerCut: boolean): void {
     node.kill()
     this.stats.crashes++
     if (powerCut) {
       this.stats.powerCuts++
       const lost = node.disk.powerCut()
-      this.say(`${node.id} power cut, ${lost} bytes lost`)
+      this.log(`${node.id} power cut, ${lost} bytes lost`)
     }
     this.#statuses.delete(node.id)
-    this.#options.monitor.crashed(node.id)
+    this.#options.checker.onCrash(node.id)
   }
 
-  wipe(node: Endpoint): void {
+  wipe(node: SimEndpoint): void {
     node.disk.wipe()
     node.amnesiac = true
-    this.#options.monitor.wiped?.(node.id)
+    this.#options.checker.onWipe?.(node.id)
   }
 
-  mayLose(node: Endpoint): boolean | null {
-    return this.#options.monitor.mayLose?.(node.id) ?? null
+  canLoseDisk(node: SimEndpoint): boolean | null {
+    return this.#options.checker.canLoseDisk?.(node.id) ?? null
   }
 
-  forgot(node: Endpoint): boolean {
-    return node.amnesiac && this.#options.monitor.remembers?.(node.id) !== true
+  isAmnesiac(node: SimEndpoint): boolean {
+    return node.amnesiac && this.#options.checker.hasRecoveredFromDiskLoss?.(node.id) !== true
   }
 
   get liveSettings(): readonly SettingSpec[] {
-    return this.#options.mode.settings.filter((spec) => spec.live && spec.ofClients !== true)
+    return this.#options.mode.settings.filter((spec) => spec.live && spec.clientOnly !== true)
   }
 
-  set(node: Endpoint, name: string, value: string): void {
+  set(node: SimEndpoint, name: string, value: string): void {
     node.control({ type: 'set', name, value })
   }
 
-  restart(node: Endpoint): void {
+  restart(node: SimEndpoint): void {
     if (node.state !== 'down') return
-    this.say(`${node.id} restarts`)
+    this.log(`${node.id} restarts`)
     this.#boot(node)
   }
 
-  sleep(node: Endpoint): void {
-    node.sleep()
+  pause(node: SimEndpoint): void {
+    node.pause()
   }
 
-  wake(node: Endpoint): void {
-    this.say(`${node.id} wakes`)
-    node.wake()
+  resume(node: SimEndpoint): void {
+    this.log(`${node.id} wakes`)
+    node.resume()
   }
 
-  change(what: MemberChange, node: Endpoint, done: (certain: boolean) => void): boolean {
+  changeMembership(what: MemberChange, node: SimEndpoint, done: (certain: boolean) => void): boolean {
     if (what === 'join' && node.state === 'down') this.#boot(node)
-    return this.#options.onChange?.(what, node.id, done) ?? false
+    return this.#options.onMembershipChange?.(what, node.id, done) ?? false
   }
 
-  order(): string | null {
-    return this.#options.onOrder?.() ?? null
+  sendAdminRequest(): string | null {
+    return this.#options.onAdminRequest?.() ?? null
   }
 
   slowDisk(id: EndpointId, extraUs: number): void {
-    this.#slow.set(id, extraUs)
+    this.#extraSyncUs.set(id, extraUs)
   }
 
-  bendClock(node: Endpoint, rate: number, jumpMs: number): void {
+  skewClock(node: SimEndpoint, rate: number, jumpMs: number): void {
     node.clock.drift(this.#nowUs, rate)
     if (jumpMs !== 0) node.clock.jumpWall(jumpMs)
   }
 
-  begins(): void {}
+  beginFault(): void {}
 
   releaseHeld(): void {
-    this.#letGo(this.network.release())
+    this.#deliverHeld(this.network.release())
   }
 
-  /** Everything that lies between endpoints is well again; what was held arrives. */
+  /** Ends all network faults and delivers the held datagrams. */
   healNetwork(): void {
-    this.#letGo(this.network.heal())
+    this.#deliverHeld(this.network.heal())
   }
 
-  leader(): Endpoint | null {
+  leader(): SimEndpoint | null {
     const { leader } = this.#options.mode.summarize(this.views())
     return leader === null ? null : (this.#endpoints.get(leader) ?? null)
   }
@@ -222,147 +224,145 @@ export class World implements Surroundings, Arena {
     }))
   }
 
-  truths(): NodeTruth[] {
+  nodeViews(): SimNodeView[] {
     const started = this.nodes.filter((node) => node.incarnation > 0)
     return started.map((node) => ({
       id: node.id,
       state: node.state,
       status: this.#status(node),
       peek: (key) => node.inspect({ what: 'peek', key }),
-      look: (query) => node.inspect(query),
+      inspect: (query) => node.inspect(query),
     }))
   }
 
-  say(text: string): void {
-    this.#chronicle.say(text)
+  log(text: string): void {
+    this.#traceWriter.log(text)
   }
 
-  // What endpoints ask.
+  // The SimEnvironment interface.
 
   transmit(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
     this.stats.messages++
-    this.#chronicle.note('send', from, bytes)
+    this.#traceWriter.hashEvent('send', from, bytes)
     if (this.#isNode(from) && this.#isNode(to))
-      for (const message of this.#sent.completedBy(from, bytes)) this.#options.monitor.leaving(from, to, message)
-    this.#carry(from, to, bytes)
+      for (const message of this.#sent.completedBy(from, bytes)) this.#options.checker.onSend(from, to, message)
+    this.#sendOverNetwork(from, to, bytes)
   }
 
   syncUs(id: EndpointId): number {
     const [low, high] = this.#options.scenario.syncUs
-    return this.#random.between(low, high) + (this.#slow.get(id) ?? 0)
+    return this.#random.between(low, high) + (this.#extraSyncUs.get(id) ?? 0)
   }
 
   timerLateUs(): number {
     return this.#random.between(0, this.#options.scenario.timerLateUs)
   }
 
-  turning(endpoint: Endpoint): void {
+  beforeTurn(endpoint: SimEndpoint): void {
     this.running = endpoint
   }
 
-  turned(endpoint: Endpoint): void {
+  afterTurn(endpoint: SimEndpoint): void {
     this.running = null
-    this.#chronicle.note('turn', endpoint.id, null)
+    this.#traceWriter.hashEvent('turn', endpoint.id, null)
   }
 
-  wrote(id: EndpointId, _stream: Stream, bytes: Uint8Array): void {
-    this.#chronicle.note('write', id, bytes)
+  onWrite(id: EndpointId, _stream: Stream, bytes: Uint8Array): void {
+    this.#traceWriter.hashEvent('write', id, bytes)
   }
 
-  synced(id: EndpointId, stream: Stream, upTo: number): void {
-    this.#chronicle.note('synced', id, null)
-    if (this.#isNode(id)) this.#options.monitor.durable(id, stream, upTo)
+  onSynced(id: EndpointId, stream: Stream, upTo: number): void {
+    this.#traceWriter.hashEvent('synced', id, null)
+    if (this.#isNode(id)) this.#options.checker.onDurable(id, stream, upTo)
   }
 
-  result(id: EndpointId, result: OperationResult): void {
-    this.#chronicle.hears(id, result)
+  onResult(id: EndpointId, result: OperationResult): void {
+    this.#traceWriter.logResult(id, result)
     this.#options.onResult(id, result)
   }
 
-  // Inside.
-
-  #boot(node: Endpoint): void {
-    if (node.amnesiac && this.#options.monitor.mayForget?.(node.id) === true) {
+  #boot(node: SimEndpoint): void {
+    if (node.amnesiac && this.#options.checker.canRejoinAsNew?.(node.id) === true) {
       node.amnesiac = false
-      this.#newcomers.add(node.id)
+      this.#rejoinedAsNew.add(node.id)
     }
     const isNew = node.incarnation === 0
     node.boot()
     if (!isNew) return
-    for (const client of this.#clients) client.control({ type: 'nodes', nodes: this.#contacts() })
+    for (const client of this.#clients) client.control({ type: 'nodes', nodes: this.#knownNodes() })
   }
 
-  #add(id: EndpointId, role: 'node' | 'client' | 'helper'): Endpoint {
-    const { scenario, mode, bug, monitor } = this.#options
+  #addEndpoint(id: EndpointId, role: 'node' | 'client' | 'helper'): SimEndpoint {
+    const { scenario, mode, bug, checker } = this.#options
     const { seed, nodes, settings } = scenario
     const createMachine = (incarnation: number) => {
-      const random = seeded(`${seed}/${id}/${incarnation}`)
-      if (role === 'client') return mode.createClient({ id, nodes: this.#contacts(), settings, random, bug })
-      if (role === 'helper') return this.#helper(id, random)
-      // Who left and comes as a new node is no founder, and must not begin a cluster of its own: the host tells it of the others alone.
-      const members = this.#newcomers.has(id) ? nodes.filter((node) => node !== id) : nodes
-      return new Spy(mode.createNode({ id, members, settings, bug, random }), (input, output, machine) => {
-        const status = monitor.watchesStatus ? machine.inspect({ what: 'status' }) : null
+      const random = seededRandom(`${seed}/${id}/${incarnation}`)
+      if (role === 'client') return mode.createClient({ id, nodes: this.#knownNodes(), settings, random, bug })
+      if (role === 'helper') return this.#createHelper(id, random)
+      // A node that rejoins as new must not bootstrap a cluster of its own, so it is left out of its initial member list.
+      const members = this.#rejoinedAsNew.has(id) ? nodes.filter((node) => node !== id) : nodes
+      return new ObservedMachine(mode.createNode({ id, members, settings, bug, random }), (input, output, machine) => {
+        const status = checker.needsStatus ? machine.inspect({ what: 'status' }) : null
         this.stats.steps++
-        if (monitor.watchesStatus) this.#statuses.set(id, status)
-        this.#chronicle.stepped(id, status, output.events)
-        monitor.stepped({ node: id, input, output, status })
+        if (checker.needsStatus) this.#statuses.set(id, status)
+        this.#traceWriter.logStep(id, status, output.events)
+        checker.onStep({ node: id, input, output, status })
       })
     }
-    const random = seeded(`${seed}/${id}/host`)
-    const files = seeded(`${seed}/${id}/files`)
-    const clock = new BentClock(random.between(0, 1000) * MS, 1)
+    const random = seededRandom(`${seed}/${id}/host`)
+    const files = seededRandom(`${seed}/${id}/files`)
+    const clock = new SimClock(random.between(0, 1000) * MS, 1)
     const durable = role === 'node' || (role === 'helper' && hasDisk(mode, id))
-    const endpoint = new Endpoint({ id, runId: this.#runId, durable, clock, random, files, world: this, bug, createMachine })
-    this.#chronicle.enters(id)
+    const endpoint = new SimEndpoint({ id, runId: this.#runId, durable, clock, random, fileRandom: files, world: this, bug, createMachine })
+    this.#traceWriter.addEndpoint(id)
     this.#endpoints.set(id, endpoint)
     return endpoint
   }
 
-  /** Whom clients are told of: every server that has run, members or not. */
-  #contacts(): readonly EndpointId[] {
+  /** The nodes that clients know: all that have ever started, members or not. */
+  #knownNodes(): readonly EndpointId[] {
     return this.nodes.flatMap(({ id, incarnation }) => (incarnation > 0 ? [id] : []))
   }
 
-  #helper(id: EndpointId, random: Random): Machine {
-    const { scenario, mode, bug, monitor } = this.#options
+  #createHelper(id: EndpointId, random: Random): Machine {
+    const { scenario, mode, bug, checker } = this.#options
     const { nodes, settings } = scenario
     assert(mode.createHelper !== undefined, 'a mode that wants helpers makes them')
     const machine = mode.createHelper({ id, nodes, helpers: mode.helpers?.(settings) ?? [], settings, bug, random })
-    if (monitor.helperStepped === undefined) return machine
-    return new Spy(machine, (input, output) => monitor.helperStepped?.({ node: id, input, output, status: null }))
+    if (checker.onHelperStep === undefined) return machine
+    return new ObservedMachine(machine, (input, output) => checker.onHelperStep?.({ node: id, input, output, status: null }))
   }
 
-  /** Held datagrams arrive one right after the other, in the order in which they were sent, as the shim lets them go. */
-  #letGo(held: readonly Held[]): void {
-    for (const [place, { from, to, bytes }] of held.entries()) {
+  /** Delivers held datagrams back to back in their original order, as the real relay does. */
+  #deliverHeld(held: readonly HeldDatagram[]): void {
+    for (const [index, { from, to, bytes }] of held.entries()) {
       const [first, ...more] = this.network.send(this.#nowUs, from, to, bytes)
-      if (first !== undefined) this.at(this.#nowUs + place, () => this.#arrive(from, to, first.bytes))
+      if (first !== undefined) this.at(this.#nowUs + index, () => this.#arrive(from, to, first.bytes))
       for (const { atUs, bytes: copy } of more) this.at(atUs, () => this.#arrive(from, to, copy))
     }
   }
 
-  #carry(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
+  #sendOverNetwork(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
     for (const { atUs, bytes: copy } of this.network.send(this.#nowUs, from, to, bytes)) {
       this.at(atUs, () => this.#arrive(from, to, copy))
     }
   }
 
   #arrive(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
-    // The shim tests a cut again at release: a datagram under way when the link was cut is lost.
-    const taken = !this.network.isCut(from, to) && (this.#endpoints.get(to)?.deliver(from, bytes) ?? false)
-    this.#chronicle.note(taken ? 'deliver' : 'drop', to, null)
+    // Like the real relay, drop a datagram whose link was blocked while it was in flight.
+    const delivered = !this.network.isCut(from, to) && (this.#endpoints.get(to)?.deliver(from, bytes) ?? false)
+    this.#traceWriter.hashEvent(delivered ? 'deliver' : 'drop', to, null)
   }
 
-  #endpoint(id: EndpointId): Endpoint {
+  #endpoint(id: EndpointId): SimEndpoint {
     const endpoint = this.#endpoints.get(id)
     assert(endpoint !== undefined, `${id} is an endpoint`)
     return endpoint
   }
 
-  /** As it was after the node's last step, which is as it is now. */
-  #status(node: Endpoint): unknown {
-    return this.#options.monitor.watchesStatus ? (this.#statuses.get(node.id) ?? null) : node.inspect({ what: 'status' })
+  /** Returns the status cached after the node's last step, or queries the node if statuses are not cached. */
+  #status(node: SimEndpoint): unknown {
+    return this.#options.checker.needsStatus ? (this.#statuses.get(node.id) ?? null) : node.inspect({ what: 'status' })
   }
 
   #isNode(id: EndpointId): boolean {

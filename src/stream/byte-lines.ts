@@ -1,20 +1,20 @@
-/** Bytes to lines, with where in the file each of them begins. A line may come in pieces; one without end is given up. */
+/** Splits chunks of bytes into lines with their file offsets. The text of an overlong line is discarded. */
 
 const NEWLINE = 0x0a
 
 export interface ByteLine {
-  /** Of its first byte. */
+  /** The offset of the line's first byte. */
   readonly offset: number
-  /** Of the byte behind its line end. */
+  /** The offset after the line's terminator. */
   readonly next: number
-  /** Null: longer than any event. */
+  /** The line's text; null if it exceeds the length limit. */
   readonly text: string | null
 }
 
-/** Bytes. No event of ours is longer. */
-const LONGEST_LINE = 8_000_000
+/** No event that the lab writes is longer than this. */
+const MAX_LINE_BYTES = 8_000_000
 
-export class ByteLines {
+export class ByteLineSplitter {
   #offset = 0
   #pieces: Buffer[] = []
   #length = 0
@@ -26,30 +26,30 @@ export class ByteLines {
   *feed(chunk: Buffer): Generator<ByteLine, undefined> {
     let from = 0
     for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, from)) {
-      this.#keep(chunk.subarray(from, end))
-      yield this.#line(1)
+      this.#buffer(chunk.subarray(from, end))
+      yield this.#takeLine(1)
       from = end + 1
     }
-    this.#keep(chunk.subarray(from))
+    this.#buffer(chunk.subarray(from))
     return undefined
   }
 
-  /** What stands behind the last line end; null: nothing. */
+  /** Returns the unterminated last line, or null if there is none. */
   rest(): ByteLine | null {
-    return this.#length === 0 ? null : this.#line(0)
+    return this.#length === 0 ? null : this.#takeLine(0)
   }
 
-  /** Of a line that is too long only its length is kept. */
-  #keep(piece: Buffer): void {
+  /** Buffers part of a line. Beyond the limit, only its length is tracked. */
+  #buffer(piece: Buffer): void {
     this.#length += piece.length
-    if (this.#length > LONGEST_LINE) this.#pieces = []
+    if (this.#length > MAX_LINE_BYTES) this.#pieces = []
     else if (piece.length > 0) this.#pieces.push(piece)
   }
 
-  #line(ending: 0 | 1): ByteLine {
+  #takeLine(terminatorBytes: 0 | 1): ByteLine {
     const offset = this.#offset
-    const next = offset + this.#length + ending
-    const text = this.#length > LONGEST_LINE ? null : Buffer.concat(this.#pieces).toString('utf8')
+    const next = offset + this.#length + terminatorBytes
+    const text = this.#length > MAX_LINE_BYTES ? null : Buffer.concat(this.#pieces).toString('utf8')
     this.#offset = next
     this.#pieces = []
     this.#length = 0

@@ -1,65 +1,65 @@
 /**
- * What `events.jsonl` holds beside the lines for people: samples from which screen, replay, dashboard and report draw their picture. One line an
- * event, `time` in nanoseconds since the run began. Whoever draws knows only these, never the cluster, so that a recorded run draws as a live one.
+ * The structured events of `events.jsonl`, with `time` in nanoseconds since the run began. The TUI, replay, dashboard and report render
+ * only from these, so a recorded run looks the same as a live one.
  */
 import type { EndpointId } from '../machine/contract.ts'
-import type { Face, InvariantRow, PartsPicture, RingPicture, TasksPicture } from '../modes/face.ts'
-import type { ShownWords } from '../modes/lead-words.ts'
-import type { Banner, HealthState, ReadsFrom, StatusFact } from '../modes/mode.ts'
+import type { InvariantRow, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from '../modes/face.ts'
+import type { DisplayLabels } from '../modes/lead-words.ts'
+import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../modes/mode.ts'
 
-/** A node as it stands in its row. The mode says what it is (`Mode.face`), the lab how its process fares. */
-export interface NodeFace extends Face {
+/** A node's status row: its protocol state from the mode, and its process state from the lab. */
+export interface SampledStatusRow extends NodeStatusRow {
   readonly id: EndpointId
   readonly state: 'starting' | 'live' | 'asleep' | 'dead' | 'restarting'
   readonly rssMb: number | null
-  /** Of one core, since the sample before. */
+  /** CPU usage since the previous sample, in percent of one core. */
   readonly cpuPercent: number | null
-  /** `slow 200 ms`, `full`, `fails`, `lost`; null: sound. */
+  /** The disk fault (`slow 200 ms`, `full`, `fails`, `lost`), or null. */
   readonly disk: string | null
-  /** `+60 s`, `drift 1 %`; null: steady. */
+  /** The clock fault (`+60 s`, `drift 1 %`), or null. */
   readonly clock: string | null
 }
 
-/** A key somebody mentioned lately, and who keeps it. */
-export interface KeyPicture {
+/** A recently used key, with its replicas (`homes`) and fallback nodes. */
+export interface KeyPlacement {
   readonly key: string
   readonly homes: readonly EndpointId[]
   readonly fallbacks: readonly EndpointId[]
 }
 
-/** What nodes that live have of a key. One whose group does not have the key is not among them. Long values are cut. */
-export interface CopiesPicture {
+/** The value of one key on each live node, truncated if long. Nodes whose group does not own the key are omitted. */
+export interface ReplicaValues {
   readonly key: string
-  readonly readsFrom: ReadsFrom
+  readonly readsFrom: ReadSource
   readonly held: readonly (readonly [node: EndpointId, value: string | null])[]
 }
 
-/** A datagram between two endpoints. Times in microseconds since the run began. */
+/** A traced datagram. Times are microseconds since the run began. */
 export type MessageRecord = readonly [
   atUs: number,
   from: EndpointId,
   to: EndpointId,
-  /** Of its first message, as the mode names it; `+2` behind it where more share the datagram; `?` where it cannot be read. */
+  /** The type of the datagram's first message, with a suffix such as `+2` if it carries more. `?` if it cannot be decoded. */
   type: string,
-  /** `passed`, or why it was dropped. */
+  /** `passed`, or the reason for the drop. */
   fate: string,
-  /** How long it was under way; 0 for one that was dropped. */
+  /** The transit time; 0 if dropped. */
   tookUs: number,
-  /** The event that its sending was, with its place in time (event-names.ts). Older versions have none. */
+  /** The logical timestamp of the send event. Absent in runs of older versions. */
   stamp?: string,
 ]
 
-/** A link that is not as it was made, in words: `cut`, `held`, `50 ms ± 10, 5 % loss`. Directed. */
-export interface BentLink {
+/** An impaired directed link. `words` describes it: `cut`, `held`, `50 ms ± 10, 5 % loss`. */
+export interface ImpairedLink {
   readonly from: EndpointId
   readonly to: EndpointId
   readonly cut: boolean
   readonly words: string
 }
 
-/** The samples. Each stands for itself: what it does not name is as it was. */
-export type Sample =
-  /** `tolerates`: how many nodes may fail (f), null where the mode has no such number. `banner`: shown until the first fault. */
+/** A sample of one aspect of the cluster's state. It leaves all other aspects unchanged. */
+export type SampleEvent =
+  /** `tolerates` is the number of node failures tolerated (f), or null if the mode has none. `banner` is shown until the first fault. */
   | {
       readonly type: 'started'
       readonly mode: string
@@ -67,30 +67,30 @@ export type Sample =
       readonly seed: number
       readonly bug: string
       readonly tolerates: number | null
-      readonly banner?: Banner
-      /** What the mode calls its leader and its terms; `leader` and `term` if left out. */
-      readonly led?: ShownWords
-      /** What was observed when the watch over health began. */
+      readonly banner?: ModeBanner
+      /** The mode's names for its leader and terms. Defaults to `leader` and `term`. */
+      readonly led?: DisplayLabels
+      /** The observed health when monitoring began. */
       readonly observed?: { readonly state: HealthState; readonly why: string; readonly since: number }
     }
-  /** All ids in row order, helpers last; and the faces that changed. */
-  | { readonly type: 'faces'; readonly ids: readonly EndpointId[]; readonly faces: readonly NodeFace[] }
+  /** All ids in row order with helpers last, and the status rows that changed. */
+  | { readonly type: 'faces'; readonly ids: readonly EndpointId[]; readonly faces: readonly SampledStatusRow[] }
   | {
       readonly type: 'cluster'
       readonly leader: EndpointId | null
       readonly term: number | null
       readonly facts: readonly StatusFact[] | null
-      /** How many may fail of those that belong now; left out where `started` has said it. */
+      /** The number of failures that the current membership tolerates; omitted if `started` already gave it. */
       readonly tolerates?: number
       readonly predicted: { readonly state: HealthState; readonly uncertain: boolean; readonly spare: number; readonly why: string }
-      /** Why it is observed as it is, now: the reason may change while the state stays. Left out before anything was observed. */
+      /** The current reason for the observed health, which may change while the state does not. Omitted before the first observation. */
       readonly why?: string
-      /** What is broken now, a line each. */
+      /** The active faults, one line each. */
       readonly faults: readonly string[]
-      /** Through whom clients get answers. Left out in runs that were recorded before it was told. */
+      /** The endpoints that serve clients. Absent in runs of older versions. */
       readonly answering?: readonly EndpointId[]
     }
-  /** Operations that ended since the last. Percentiles in milliseconds, null where nothing was answered. */
+  /** A throughput sample: operations completed since the previous one. The percentiles are null if there were none. */
   | {
       readonly type: 'tempo'
       readonly ms: number
@@ -99,27 +99,27 @@ export type Sample =
       readonly info: number
       readonly p50Ms: number | null
       readonly p99Ms: number | null
-      /** Messages that nodes sent, by type. */
+      /** Number of messages that the nodes sent, by type. */
       readonly sent: Readonly<Record<string, number>>
     }
-  | { readonly type: 'links'; readonly bent: readonly BentLink[] }
-  /** Datagrams a directed link passed and dropped since the last; links that were quiet are left out. */
+  | { readonly type: 'links'; readonly bent: readonly ImpairedLink[] }
+  /** Datagrams passed and dropped per directed link since the previous sample. Idle links are omitted. */
   | {
       readonly type: 'traffic'
       readonly ms: number
-      /** How many links more were not quiet, but less busy than these; none if left out. */
+      /** Number of less busy links that were omitted. Defaults to 0. */
       readonly left?: number
       readonly links: readonly (readonly [from: EndpointId, to: EndpointId, passed: number, dropped: number])[]
     }
-  /** Oldest first. `left`: how many more there were. */
+  /** Traced datagrams, oldest first. `left` is the number omitted. */
   | { readonly type: 'messages'; readonly records: readonly MessageRecord[]; readonly left: number }
   | { readonly type: 'invariants'; readonly rows: readonly InvariantRow[] }
-  | { readonly type: 'ring'; readonly ring: RingPicture | null; readonly keys: readonly KeyPicture[] }
-  | { readonly type: 'parts'; readonly parts: PartsPicture | null }
-  | { readonly type: 'tasks'; readonly tasks: TasksPicture | null }
-  /** Of the key that somebody used last. */
-  | { readonly type: 'copies'; readonly copies: CopiesPicture }
-  /** A lab file: which block runs. */
+  | { readonly type: 'ring'; readonly ring: RingLayout | null; readonly keys: readonly KeyPlacement[] }
+  | { readonly type: 'parts'; readonly parts: ShardLayout | null }
+  | { readonly type: 'tasks'; readonly tasks: JobProgress | null }
+  /** The replicas' values of the most recently used key. */
+  | { readonly type: 'copies'; readonly copies: ReplicaValues }
+  /** The progress of a block in a lab file. */
   | {
       readonly type: 'block'
       readonly file: string
@@ -128,11 +128,11 @@ export type Sample =
       readonly status: 'begun' | 'passed' | 'failed' | 'unknown' | 'skipped'
     }
 
-export type SampleType = Sample['type']
+export type SampleType = SampleEvent['type']
 
-/** Of the lines for people those that say more than their text. */
-export type Notice =
-  /** `fromNs`: since when it is so, as it turned out; for `observed`. */
+/** A displayable event that has structured fields besides its text. */
+export type NoticeEvent =
+  /** For observed health, `fromNs` is when the state actually began. */
   | {
       readonly type: 'health'
       readonly which: 'observed' | 'predicted'
@@ -140,11 +140,11 @@ export type Notice =
       readonly why: string
       readonly fromNs?: number
     }
-  /** `command`: with the nodes that it came to: `kill n3`. */
+  /** `command` has its targets resolved to node ids: `kill n3`. */
   | { readonly type: 'fault' | 'undone'; readonly command?: string }
-  /** `scripted`: a lab file gave it in the person's name. */
+  /** `scripted` is set if a lab file issued the command on the user's behalf. */
   | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean }
-  /** `sinceNs`: the `time` of the command that it answers. */
+  /** `sinceNs` is the `time` of the command that this event answers. */
   | {
       readonly type: 'answer'
       readonly command: string
@@ -154,7 +154,7 @@ export type Notice =
       readonly sinceNs?: number
     }
 
-export type NoticeType = Notice['type']
+export type NoticeType = NoticeEvent['type']
 
 const SAMPLES: Readonly<Record<SampleType, true>> = {
   started: true,

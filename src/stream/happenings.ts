@@ -1,87 +1,86 @@
-/** Events with a place in time, as the stream tells them: messages that left, and what nodes said of themselves. */
+/** Events with a logical timestamp, extracted from the event stream: message sends and events that nodes report. */
 import type { LabEvent } from '../history/types.ts'
 import type { EndpointId } from '../machine/contract.ts'
-import { ownName, readEventName } from '../machine/event-names.ts'
+import { eventNameOf, parseEventName } from '../machine/event-names.ts'
 import type { MessageRecord } from './events.ts'
 import { messageKind } from './message-kind.ts'
 
-export interface Happening {
-  /** `n1:42` */
+export interface StampedEvent {
+  /** The event's name, such as `n1:42`. */
   readonly name: string
   readonly stamp: string
   readonly id: EndpointId
   readonly atNs: number
-  /** The type of the message, or what the node said. */
+  /** The message type, or the text of the node's event. */
   readonly what: string
-  /** Whom the message went to; null for no message. */
+  /** The message's recipient; null if the event is not a message. */
   readonly to: EndpointId | null
-  /** When it came there; null if it never did. */
+  /** When the message arrived; null if it did not. */
   readonly arrivedNs: number | null
 }
 
-/** Null for one of an older version, which has no stamp. */
-export function ofMessage([atUs, id, to, type, fate, tookUs, stamp]: MessageRecord): Happening | null {
+/** Returns null for a record from an older version, which has no timestamp. */
+export function stampedEventOfMessage([atUs, id, to, type, fate, tookUs, stamp]: MessageRecord): StampedEvent | null {
   if (stamp === undefined || stamp === '') return null
   const arrivedNs = fate === 'passed' ? (atUs + tookUs) * 1e3 : null
-  return { name: ownName(stamp), stamp, id, atNs: atUs * 1e3, what: messageKind(type), to, arrivedNs }
+  return { name: eventNameOf(stamp), stamp, id, atNs: atUs * 1e3, what: messageKind(type), to, arrivedNs }
 }
 
-/** The stamp of what a node said, as the lab's events have it. */
+/** Returns the logical timestamp of a node's event, or null. */
 export function stampOf({ event }: LabEvent): string | null {
   const stamp = typeof event === 'object' && event !== null && 'stamp' in event ? event.stamp : null
   return typeof stamp === 'string' && stamp !== '' ? stamp : null
 }
 
-export function happeningsOf(event: LabEvent): readonly Happening[] {
-  if (event.type === 'messages') return (event.records as readonly MessageRecord[]).flatMap((record) => ofMessage(record) ?? [])
+export function stampedEventsOf(event: LabEvent): readonly StampedEvent[] {
+  if (event.type === 'messages') return (event.records as readonly MessageRecord[]).flatMap((record) => stampedEventOfMessage(record) ?? [])
   const stamp = event.type === 'node' ? stampOf(event) : null
   if (stamp === null) return []
-  const name = ownName(stamp)
-  const id = readEventName(name)?.id ?? ''
+  const name = eventNameOf(stamp)
+  const id = parseEventName(name)?.id ?? ''
   return [{ name, stamp, id, atNs: event.time, what: event.text ?? '', to: null, arrivedNs: null }]
 }
 
-/** The newest of them, by name. */
-export class EventBook {
-  readonly #most: number
-  readonly #all = new Map<string, Happening>()
-  readonly #newest = new Map<EndpointId, Happening>()
+/** A bounded index of the most recent stamped events, by name. */
+export class StampedEventIndex {
+  readonly #capacity: number
+  readonly #byName = new Map<string, StampedEvent>()
+  readonly #newestSent = new Map<EndpointId, StampedEvent>()
 
-  constructor(most = 20_000) {
-    this.#most = most
+  constructor(capacity = 20_000) {
+    this.#capacity = capacity
   }
 
-  hear(event: LabEvent): void {
-    for (const one of happeningsOf(event)) this.#keep(one)
+  add(event: LabEvent): void {
+    for (const stamped of stampedEventsOf(event)) this.#store(stamped)
   }
 
-  find(name: string): Happening | null {
-    return this.#all.get(name) ?? null
+  find(name: string): StampedEvent | null {
+    return this.#byName.get(name) ?? null
   }
 
-  /** In the order in which they were told. */
-  all(): readonly Happening[] {
-    return [...this.#all.values()]
+  /** Returns the events in the order in which they were added. */
+  all(): readonly StampedEvent[] {
+    return [...this.#byName.values()]
   }
 
-  /** For whoever types one: the newest first. */
+  /** Returns the latest names for tab completion, newest first. */
   newestNames(count = 20): readonly string[] {
-    return [...this.#all.keys()].slice(-count).reverse()
+    return [...this.#byName.keys()].slice(-count).reverse()
   }
 
-  /** The newest message of an endpoint. */
-  newestOf(id: EndpointId): Happening | null {
-    return this.#newest.get(id) ?? null
+  newestOf(id: EndpointId): StampedEvent | null {
+    return this.#newestSent.get(id) ?? null
   }
 
-  #keep(one: Happening): void {
-    // A copy that the network made comes later, and is the same event.
-    if (this.#all.has(one.name)) return
-    this.#all.set(one.name, one)
-    const before = this.#newest.get(one.id)
-    if (one.to !== null && (before === undefined || one.atNs >= before.atNs)) this.#newest.set(one.id, one)
-    if (this.#all.size <= this.#most) return
-    const [oldest] = this.#all.keys()
-    if (oldest !== undefined) this.#all.delete(oldest)
+  #store(stamped: StampedEvent): void {
+    // A datagram that the network duplicated is still one send event.
+    if (this.#byName.has(stamped.name)) return
+    this.#byName.set(stamped.name, stamped)
+    const before = this.#newestSent.get(stamped.id)
+    if (stamped.to !== null && (before === undefined || stamped.atNs >= before.atNs)) this.#newestSent.set(stamped.id, stamped)
+    if (this.#byName.size <= this.#capacity) return
+    const [oldest] = this.#byName.keys()
+    if (oldest !== undefined) this.#byName.delete(oldest)
   }
 }

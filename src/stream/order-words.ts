@@ -1,27 +1,34 @@
-/** Which of two events happened before the other, in a sentence, with the messages that carried the news. */
+/** Explains the happened-before relation between two events, with the chain of messages that establishes it. */
 import type { EndpointId } from '../machine/contract.ts'
-import { knows, lamportOf, type Order, orderOf, PLACED_LOAD_CLIENTS, readEventName } from '../machine/event-names.ts'
-import type { Happening } from './happenings.ts'
+import {
+  type CausalOrder,
+  causalOrderOf,
+  lamportOf,
+  MAX_TRACKED_LOAD_CLIENTS,
+  parseEventName,
+  stampCovers,
+} from '../machine/event-names.ts'
+import type { StampedEvent } from './happenings.ts'
 
-export interface ToldOrder {
-  readonly order: Order
+export interface CausalOrderExplanation {
+  readonly order: CausalOrder
   readonly text: string
 }
 
-/** `all`: every event that is recorded, to find the chain in. */
-export function tellOrder(a: Happening, b: Happening, all: readonly Happening[]): ToldOrder {
-  const order = orderOf(a.stamp, b.stamp)
+/** `all` holds the recorded events in which to search for the chain. */
+export function explainCausalOrder(a: StampedEvent, b: StampedEvent, all: readonly StampedEvent[]): CausalOrderExplanation {
+  const order = causalOrderOf(a.stamp, b.stamp)
   switch (order) {
     case 'same':
       return { order, text: `${a.name} is one event` }
     case 'before':
-      return { order, text: `${a.name} happened before ${b.name}: ${chainWords(a, b, all)}` }
+      return { order, text: `${a.name} happened before ${b.name}: ${describeChain(a, b, all)}` }
     case 'after':
-      return { order, text: `${b.name} happened before ${a.name}: ${chainWords(b, a, all)}` }
+      return { order, text: `${b.name} happened before ${a.name}: ${describeChain(b, a, all)}` }
     case 'unknown':
       return {
         order,
-        text: `nobody can say how ${a.name} and ${b.name} stand to each other: of the clients of a load only the first ${PLACED_LOAD_CLIENTS} are followed. Ask about the message of the server that answered.`,
+        text: `nobody can say how ${a.name} and ${b.name} stand to each other: of the clients of a load only the first ${MAX_TRACKED_LOAD_CLIENTS} are followed. Ask about the message of the server that answered.`,
       }
     case 'concurrent':
       return {
@@ -31,38 +38,38 @@ export function tellOrder(a: Happening, b: Happening, all: readonly Happening[])
   }
 }
 
-function chainWords(first: Happening, last: Happening, all: readonly Happening[]): string {
+function describeChain(first: StampedEvent, last: StampedEvent, all: readonly StampedEvent[]): string {
   if (first.id === last.id) return `both are events of ${first.id}, one after the other`
-  const chain = chainBetween(first, last, all)
+  const chain = findMessageChain(first, last, all)
   if (chain === null) return `${last.id} had heard of it, through messages that are not all recorded`
   return chain.map(({ id, to, what, name }) => `${id} told ${to} (${what} ${name})`).join(', then ')
 }
 
-/** Longer ones are not looked for: in a cluster everybody talks to everybody. */
-const LONGEST_CHAIN = 8
+/** Longer chains are not searched for, because in a cluster most nodes talk to each other directly. */
+const MAX_CHAIN_LENGTH = 8
 
-interface Reached {
+interface Arrival {
   readonly atNs: number
-  readonly chain: readonly Happening[]
+  readonly chain: readonly StampedEvent[]
 }
 
-/** The fewest messages by which who did the last can have heard of the first; null where one of them is not recorded. */
-export function chainBetween(first: Happening, last: Happening, all: readonly Happening[]): readonly Happening[] | null {
-  const name = readEventName(first.name)
+/** Returns a shortest chain of messages from `first` to `last`, or null if no chain is fully recorded. */
+export function findMessageChain(first: StampedEvent, last: StampedEvent, all: readonly StampedEvent[]): readonly StampedEvent[] | null {
+  const name = parseEventName(first.name)
   if (name === null) return null
-  const carriers = all.filter(({ to, arrivedNs, stamp }) => to !== null && arrivedNs !== null && knows(stamp, name))
-  let reached = new Map<EndpointId, Reached>([[first.id, { atNs: first.atNs, chain: [] }]])
-  for (let length = 1; length <= LONGEST_CHAIN; length++) {
+  const carriers = all.filter(({ to, arrivedNs, stamp }) => to !== null && arrivedNs !== null && stampCovers(stamp, name))
+  let reached = new Map<EndpointId, Arrival>([[first.id, { atNs: first.atNs, chain: [] }]])
+  for (let length = 1; length <= MAX_CHAIN_LENGTH; length++) {
     const next = new Map(reached)
     for (const message of carriers) {
       const { id, to, atNs, arrivedNs } = message
       const from = reached.get(id)
       if (from === undefined || to === null || arrivedNs === null || atNs < from.atNs) continue
-      const known = next.get(to)
-      if (known === undefined || arrivedNs < known.atNs) next.set(to, { atNs: arrivedNs, chain: [...from.chain, message] })
+      const earliest = next.get(to)
+      if (earliest === undefined || arrivedNs < earliest.atNs) next.set(to, { atNs: arrivedNs, chain: [...from.chain, message] })
     }
-    const there = next.get(last.id)
-    if (there !== undefined && there.atNs <= last.atNs) return there.chain
+    const arrival = next.get(last.id)
+    if (arrival !== undefined && arrival.atNs <= last.atNs) return arrival.chain
     reached = next
   }
   return null

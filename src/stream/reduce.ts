@@ -1,37 +1,37 @@
-/** One event after another into the scene. Nothing here grows without end: a run may last for days. */
+/** The reducer that applies an event to the scene. All lists are bounded, because a run may last for days. */
 import type { LabEvent } from '../history/types.ts'
 import { nodeIds } from '../machine/ids.ts'
-import { USUAL_WORDS } from '../modes/lead-words.ts'
-import { isNotice, isSample, type MessageRecord, type NodeFace, type Notice, type Sample } from './events.ts'
-import { isFresh, overwrittenBetween } from './overwritten.ts'
-import { pushStretch } from './ribbon.ts'
+import { DEFAULT_LEADER_LABELS } from '../modes/lead-words.ts'
+import { isNotice, isSample, type MessageRecord, type NoticeEvent, type SampledStatusRow, type SampleEvent } from './events.ts'
+import { isRecentOverwrite, overwrittenBetween } from './overwritten.ts'
+import { pushHealthInterval } from './ribbon.ts'
 import { type CommandScene, type NodeScene, type Scene, startingNode } from './scene.ts'
 import { settlingAfter } from './settling.ts'
 
-/** The newest are kept. */
-const MOST = { events: 2_000, commands: 500, tempo: 600, marks: 2_000, batches: 150 } as const
-const MESSAGES_US = 30_000_000
+/** Limits on the scene's lists. The oldest items are dropped. */
+const MAX_KEPT = { events: 2_000, commands: 500, tempo: 600, marks: 2_000, batches: 150 } as const
+const MESSAGE_WINDOW_US = 30_000_000
 
-/** Never throws over an event that it does not know. The events are trusted to have the fields of their type: the lab wrote them. */
+/** Ignores unknown event types. Events of a known type are assumed to be valid. */
 export function reduceScene(scene: Scene, event: LabEvent): Scene {
   const nowNs = Math.max(scene.nowNs, event.time)
-  const nodes = settled(scene.nodes, nowNs)
-  const events = event.text === undefined ? scene.events : appended(scene.events, event, MOST.events)
-  const after = { ...scene, nowNs, nodes, events, ...changeBy({ ...scene, nodes }, event) }
+  const nodes = expireOverwrites(scene.nodes, nowNs)
+  const events = event.text === undefined ? scene.events : appendBounded(scene.events, event, MAX_KEPT.events)
+  const after = { ...scene, nowNs, nodes, events, ...applyEvent({ ...scene, nodes }, event) }
   return { ...after, ...settlingAfter(scene, after, event) }
 }
 
-function changeBy(scene: Scene, event: LabEvent): Partial<Scene> {
-  if (isSample(event.type)) return bySample(scene, event as LabEvent & Sample)
-  return isNotice(event.type) ? byNotice(scene, event as LabEvent & Notice) : {}
+function applyEvent(scene: Scene, event: LabEvent): Partial<Scene> {
+  if (isSample(event.type)) return applySample(scene, event as LabEvent & SampleEvent)
+  return isNotice(event.type) ? applyNotice(scene, event as LabEvent & NoticeEvent) : {}
 }
 
-function bySample(scene: Scene, sample: LabEvent & Sample): Partial<Scene> {
+function applySample(scene: Scene, sample: LabEvent & SampleEvent): Partial<Scene> {
   switch (sample.type) {
     case 'started':
-      return started(scene, sample)
+      return applyStarted(scene, sample)
     case 'faces':
-      return { nodes: faced(scene.nodes, sample, sample.time) }
+      return { nodes: applyStatusRows(scene.nodes, sample, sample.time) }
     case 'cluster': {
       const { leader, term, facts, predicted, faults, why, tolerates = scene.tolerates, answering = null } = sample
       const observed = scene.observed === null || why === undefined ? scene.observed : { ...scene.observed, why }
@@ -39,7 +39,7 @@ function bySample(scene: Scene, sample: LabEvent & Sample): Partial<Scene> {
     }
     case 'tempo': {
       const { time: atNs, ms, ok, fail, info, p50Ms, p99Ms, sent } = sample
-      return { tempo: appended(scene.tempo, { atNs, ms, ok, fail, info, p50Ms, p99Ms, sent }, MOST.tempo) }
+      return { tempo: appendBounded(scene.tempo, { atNs, ms, ok, fail, info, p50Ms, p99Ms, sent }, MAX_KEPT.tempo) }
     }
     case 'links':
       return { bent: sample.bent }
@@ -48,7 +48,7 @@ function bySample(scene: Scene, sample: LabEvent & Sample): Partial<Scene> {
       return { traffic: { type, ms, links, ...(left === undefined ? {} : { left }) } }
     }
     case 'messages':
-      return heard(scene, sample)
+      return applyMessages(scene, sample)
     case 'invariants':
       return { invariants: sample.rows }
     case 'ring':
@@ -67,86 +67,98 @@ function bySample(scene: Scene, sample: LabEvent & Sample): Partial<Scene> {
   }
 }
 
-function byNotice(scene: Scene, notice: LabEvent & Notice): Partial<Scene> {
+function applyNotice(scene: Scene, notice: LabEvent & NoticeEvent): Partial<Scene> {
   switch (notice.type) {
     case 'health':
-      return healthy(scene, notice)
+      return applyHealth(scene, notice)
     case 'fault':
     case 'undone': {
       const mark = { atNs: notice.time, kind: notice.type, text: notice.command ?? notice.text ?? notice.type }
-      return { marks: appended(scene.marks, mark, MOST.marks), faultCount: scene.faultCount + (notice.type === 'fault' ? 1 : 0) }
+      return { marks: appendBounded(scene.marks, mark, MAX_KEPT.marks), faultCount: scene.faultCount + (notice.type === 'fault' ? 1 : 0) }
     }
     case 'command': {
       const command: CommandScene = { atNs: notice.time, text: notice.text ?? '', author: notice.author, answer: null }
-      return { commands: appended(scene.commands, command, MOST.commands) }
+      return { commands: appendBounded(scene.commands, command, MAX_KEPT.commands) }
     }
     case 'answer':
-      return { commands: answered(scene.commands, notice) }
+      return { commands: applyAnswer(scene.commands, notice) }
   }
 }
 
-/** What nodes said while they started has been heard already: only what the event names is new. */
-function started(
+/** Node events may precede `started`, so keep any nodes and health already in the scene. */
+function applyStarted(
   scene: Scene,
-  { mode, nodes, seed, bug, tolerates, banner, led = USUAL_WORDS, observed }: Extract<Sample, { type: 'started' }>,
+  { mode, nodes, seed, bug, tolerates, banner, led = DEFAULT_LEADER_LABELS, observed }: Extract<SampleEvent, { type: 'started' }>,
 ): Partial<Scene> {
-  const begun = { mode, seed, bug, tolerates: tolerates ?? null, banner: banner ?? null, led }
+  const runInfo = { mode, seed, bug, tolerates: tolerates ?? null, banner: banner ?? null, led }
   const waiting = scene.nodes.length > 0 ? {} : { nodes: nodeIds(nodes).map(startingNode) }
-  if (observed === undefined || scene.ribbon.length > 0) return { ...begun, ...waiting }
+  if (observed === undefined || scene.ribbon.length > 0) return { ...runInfo, ...waiting }
   const { state, why, since: sinceNs } = observed
-  return { ...begun, ...waiting, observed: { state, why, sinceNs }, ribbon: pushStretch([], state, sinceNs) }
+  return { ...runInfo, ...waiting, observed: { state, why, sinceNs }, ribbon: pushHealthInterval([], state, sinceNs) }
 }
 
-function healthy(scene: Scene, { which, state, why, fromNs, time }: LabEvent & Extract<Notice, { type: 'health' }>): Partial<Scene> {
+function applyHealth(
+  scene: Scene,
+  { which, state, why, fromNs, time }: LabEvent & Extract<NoticeEvent, { type: 'health' }>,
+): Partial<Scene> {
   if (which === 'predicted') return scene.predicted === null ? {} : { predicted: { ...scene.predicted, state, why } }
   const sinceNs = fromNs ?? time
-  return { observed: { state, why, sinceNs }, ribbon: pushStretch(scene.ribbon, state, sinceNs) }
+  return { observed: { state, why, sinceNs }, ribbon: pushHealthInterval(scene.ribbon, state, sinceNs) }
 }
 
-function faced(nodes: readonly NodeScene[], { ids, faces }: Extract<Sample, { type: 'faces' }>, atNs: number): readonly NodeScene[] {
-  const known = new Map(nodes.map((node) => [node.id, node]))
-  const changed = new Map(faces.map((face) => [face.id, face]))
+function applyStatusRows(
+  nodes: readonly NodeScene[],
+  { ids, faces }: Extract<SampleEvent, { type: 'faces' }>,
+  atNs: number,
+): readonly NodeScene[] {
+  const previous = new Map(nodes.map((node) => [node.id, node]))
+  const changed = new Map(faces.map((row) => [row.id, row]))
   return ids.map((id) => {
-    const [before, face] = [known.get(id) ?? startingNode(id), changed.get(id)]
-    return face === undefined ? before : { ...face, overwritten: overwritten(before, face, atNs) }
+    const [before, row] = [previous.get(id) ?? startingNode(id), changed.get(id)]
+    return row === undefined ? before : { ...row, overwritten: overwritten(before, row, atNs) }
   })
 }
 
-function overwritten(before: NodeScene, face: NodeFace, atNs: number): NodeScene['overwritten'] {
-  const gone = overwrittenBetween(before.strip, face.strip)
-  return gone === null ? before.overwritten : { atNs, ...gone }
+function overwritten(before: NodeScene, row: SampledStatusRow, atNs: number): NodeScene['overwritten'] {
+  const range = overwrittenBetween(before.strip, row.strip)
+  return range === null ? before.overwritten : { atNs, ...range }
 }
 
-/** What was overwritten a while ago is shown no more. */
-function settled(nodes: readonly NodeScene[], nowNs: number): readonly NodeScene[] {
-  const old = ({ overwritten }: NodeScene): boolean => overwritten !== null && !isFresh(overwritten, nowNs)
-  return nodes.some(old) ? nodes.map((node) => (old(node) ? { ...node, overwritten: null } : node)) : nodes
+/** Clears the highlights of overwritten log entries once they have expired. */
+function expireOverwrites(nodes: readonly NodeScene[], nowNs: number): readonly NodeScene[] {
+  const isExpired = ({ overwritten }: NodeScene): boolean => overwritten !== null && !isRecentOverwrite(overwritten, nowNs)
+  return nodes.some(isExpired) ? nodes.map((node) => (isExpired(node) ? { ...node, overwritten: null } : node)) : nodes
 }
 
-/** The newest command that waits for this answer. */
-function answered(commands: readonly CommandScene[], notice: LabEvent & Extract<Notice, { type: 'answer' }>): readonly CommandScene[] {
+/** Attaches an answer to the latest matching command. */
+function applyAnswer(
+  commands: readonly CommandScene[],
+  notice: LabEvent & Extract<NoticeEvent, { type: 'answer' }>,
+): readonly CommandScene[] {
   const { command, author, answer, sinceNs } = notice
-  const at = commands.findLastIndex((one) =>
-    sinceNs === undefined ? one.answer === null && one.text === command && one.author === author : one.atNs === sinceNs,
+  const at = commands.findLastIndex((item) =>
+    sinceNs === undefined ? item.answer === null && item.text === command && item.author === author : item.atNs === sinceNs,
   )
-  const asked = commands[at]
-  return asked === undefined ? commands : commands.with(at, { ...asked, answer })
+  const pending = commands[at]
+  return pending === undefined ? commands : commands.with(at, { ...pending, answer })
 }
 
-/** With how many more there were of each batch that is kept. */
-function heard({ messages, unseen }: Scene, { records, left }: Extract<Sample, { type: 'messages' }>): Pick<Scene, 'messages' | 'unseen'> {
-  if (records.length === 0) return { messages, unseen: unseen.map((more, i) => (i === unseen.length - 1 ? more + left : more)) }
-  const lastUs = lastOf(records)
+/** Appends a batch of traced messages and drops old batches. `unseen` keeps the number of omitted messages per batch. */
+function applyMessages(
+  { messages, unseen }: Scene,
+  { records, left }: Extract<SampleEvent, { type: 'messages' }>,
+): Pick<Scene, 'messages' | 'unseen'> {
+  if (records.length === 0) return { messages, unseen: unseen.map((omitted, i) => (i === unseen.length - 1 ? omitted + left : omitted)) }
+  const lastUs = lastTimeUs(records)
   const batches = [...messages, records].map((batch, i) => ({ batch, left: unseen[i] ?? left }))
-  const kept = batches.slice(-MOST.batches).filter(({ batch }) => lastOf(batch) >= lastUs - MESSAGES_US)
-  return { messages: kept.map(({ batch }) => batch), unseen: kept.map((one) => one.left) }
+  const kept = batches.slice(-MAX_KEPT.batches).filter(({ batch }) => lastTimeUs(batch) >= lastUs - MESSAGE_WINDOW_US)
+  return { messages: kept.map(({ batch }) => batch), unseen: kept.map((item) => item.left) }
 }
 
-/** Microseconds since the run began. */
-function lastOf(batch: readonly MessageRecord[]): number {
+function lastTimeUs(batch: readonly MessageRecord[]): number {
   return batch.at(-1)?.[0] ?? 0
 }
 
-function appended<T>(list: readonly T[], item: T, most: number): readonly T[] {
-  return list.length < most ? [...list, item] : [...list.slice(1 - most), item]
+function appendBounded<T>(list: readonly T[], item: T, limit: number): readonly T[] {
+  return list.length < limit ? [...list, item] : [...list.slice(1 - limit), item]
 }

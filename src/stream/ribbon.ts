@@ -1,68 +1,78 @@
-/** Health over time as stretches of one state each, oldest first. Whoever watches live and whoever reads the events later keep it by the same rule. */
+/** The health timeline as a list of intervals, oldest first. The live monitor and the scene reducer share these rules. */
 import type { HealthState } from '../modes/mode.ts'
 
-export interface Stretch {
+export interface OpenHealthInterval {
   readonly state: HealthState
   /** Nanoseconds since the run began. */
   readonly fromNs: number
 }
 
-export interface MeasuredStretch extends Stretch {
+export interface ClosedHealthInterval extends OpenHealthInterval {
   readonly toNs: number
 }
 
-/** A state shorter than this is a flicker, not a chapter: an election gap is a gap. */
+/** States shorter than this, such as the gap of an election, are hidden. */
 export const FLICKER_NS = 1_000_000_000
-/** A cluster that has never answered is starting, not broken, for this long: a red word in the first moments would frighten without cause. */
-const START_NS = 10_000_000_000
-/** Silence is an outage after so long, as the watch over health has it: what ended sooner was an election, or the first round of questions. */
-export const SILENCE_NS = 2_000_000_000
-/** Changes kept; the oldest go first. */
-const MAX_STRETCHES = 10_000
+/** A cluster that has never replied is shown as starting, not unhealthy, for this long. */
+const STARTUP_GRACE_NS = 10_000_000_000
+/** Silence counts as an outage after this long, as in the health monitor. Shorter gaps are elections or the first probe round. */
+export const MIN_OUTAGE_NS = 2_000_000_000
+const MAX_INTERVALS = 10_000
 
-/** `fromNs` may lie in the past, when a state shows only after a while: it takes the place of what was thought since. */
-export function pushStretch(ribbon: readonly Stretch[], state: HealthState, fromNs: number): readonly Stretch[] {
-  if (ribbon.at(-1)?.state === state) return ribbon
-  const kept = ribbon.slice(0, ribbon.findLastIndex((stretch) => stretch.fromNs <= fromNs) + 1)
-  if (kept.at(-1)?.state !== state) kept.push({ state, fromNs })
-  return kept.slice(-MAX_STRETCHES)
+/** Records a state change. `fromNs` may be in the past, in which case the new state replaces all later intervals. */
+export function pushHealthInterval(
+  timeline: readonly OpenHealthInterval[],
+  state: HealthState,
+  fromNs: number,
+): readonly OpenHealthInterval[] {
+  if (timeline.at(-1)?.state === state) return timeline
+  const intervals = timeline.slice(0, timeline.findLastIndex((interval) => interval.fromNs <= fromNs) + 1)
+  if (intervals.at(-1)?.state !== state) intervals.push({ state, fromNs })
+  return intervals.slice(-MAX_INTERVALS)
 }
 
-/** What happened from then to now, without flickers: the time of one belongs to the state before it. */
-export function stretchesSince(ribbon: readonly Stretch[], sinceNs: number, nowNs: number, flickerNs = FLICKER_NS): MeasuredStretch[] {
-  const kept: MeasuredStretch[] = []
-  for (const [i, { state, fromNs }] of ribbon.entries()) {
+/** Returns the intervals from `sinceNs` to `nowNs`. One shorter than `flickerNs` is merged into its predecessor. */
+export function healthIntervalsSince(
+  timeline: readonly OpenHealthInterval[],
+  sinceNs: number,
+  nowNs: number,
+  flickerNs = FLICKER_NS,
+): ClosedHealthInterval[] {
+  const intervals: ClosedHealthInterval[] = []
+  for (const [i, { state, fromNs }] of timeline.entries()) {
     const from = Math.max(fromNs, sinceNs)
-    const to = ribbon[i + 1]?.fromNs ?? nowNs
+    const to = timeline[i + 1]?.fromNs ?? nowNs
     if (to <= from || to - from < flickerNs) continue
-    const last = kept.at(-1)
-    if (last?.state === state) kept[kept.length - 1] = { ...last, toNs: to }
-    else kept.push({ state, fromNs: from, toNs: to })
+    const last = intervals.at(-1)
+    if (last?.state === state) intervals[intervals.length - 1] = { ...last, toNs: to }
+    else intervals.push({ state, fromNs: from, toNs: to })
   }
-  return kept.map((stretch, i) => ({ ...stretch, toNs: kept[i + 1]?.fromNs ?? Math.max(stretch.toNs, nowNs) }))
+  return intervals.map((interval, i) => ({ ...interval, toNs: intervals[i + 1]?.fromNs ?? Math.max(interval.toNs, nowNs) }))
 }
 
 /**
- * As people are to see it: without the first moments, before a cluster has answered, unless they took long. Where a fault came into them they end
- * with it: silence that lasts from then on is an outage.
+ * Removes the initial unhealthy interval for display, unless startup took too long. A fault ends the startup, and lasting silence after it
+ * is shown as an outage.
  */
-export function withoutStart<T extends Stretch>({ ribbon, marks, nowNs }: Started<T>): readonly T[] {
-  const [first, ...rest] = ribbon
-  if (first?.state !== 'unhealthy' || ribbon.length >= MAX_STRETCHES) return ribbon
+export function withoutStartup<T extends OpenHealthInterval>({ ribbon: timeline, marks, nowNs }: HealthTimelineView<T>): readonly T[] {
+  const [first, ...rest] = timeline
+  if (first?.state !== 'unhealthy' || timeline.length >= MAX_INTERVALS) return timeline
   const answeredNs = rest[0]?.fromNs ?? nowNs
   const fault = marks.find(({ kind, atNs }) => kind === 'fault' && atNs <= answeredNs)
   const startedNs = Math.max(first.fromNs, fault?.atNs ?? answeredNs)
-  if (startedNs - first.fromNs >= START_NS) return ribbon
-  return answeredNs - startedNs < SILENCE_NS ? rest : [{ ...first, fromNs: startedNs }, ...rest]
+  if (startedNs - first.fromNs >= STARTUP_GRACE_NS) return timeline
+  return answeredNs - startedNs < MIN_OUTAGE_NS ? rest : [{ ...first, fromNs: startedNs }, ...rest]
 }
 
-/** It has not answered yet, and need not have: no word for an outage fits. */
-export function isStarting(scene: Started<Stretch> & { readonly observed: { readonly state: HealthState } | null }): boolean {
-  return scene.observed === null || (scene.observed.state === 'unhealthy' && withoutStart(scene).length === 0)
+/** Whether the cluster has not replied yet but is still within its startup grace period. */
+export function isStarting(
+  scene: HealthTimelineView<OpenHealthInterval> & { readonly observed: { readonly state: HealthState } | null },
+): boolean {
+  return scene.observed === null || (scene.observed.state === 'unhealthy' && withoutStartup(scene).length === 0)
 }
 
-export interface Started<T extends Stretch> {
-  /** From the beginning of the run. */
+export interface HealthTimelineView<T extends OpenHealthInterval> {
+  /** The health timeline since the start of the run. */
   readonly ribbon: readonly T[]
   readonly marks: readonly { readonly atNs: number; readonly kind: 'fault' | 'undone' }[]
   readonly nowNs: number

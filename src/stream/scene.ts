@@ -1,102 +1,100 @@
 /**
- * The picture as a function of the event stream: `reduceScene` takes one event after another. Live, replayed, sent to the dashboard or drawn into
- * a report, it is the same scene. Immutable; what an event does not touch keeps its identity, so that a view redraws only what changed.
+ * The scene: the view model that `reduceScene` derives from the event stream for the TUI, replay, dashboard and report. It is immutable,
+ * and unchanged parts keep their identity, so that views redraw only what changed.
  */
 import type { LabEvent } from '../history/types.ts'
 import type { EndpointId } from '../machine/contract.ts'
-import type { InvariantRow, PartsPicture, RingPicture, TasksPicture } from '../modes/face.ts'
-import { type ShownWords, USUAL_WORDS } from '../modes/lead-words.ts'
-import type { Banner, HealthState } from '../modes/mode.ts'
-import type { BentLink, CopiesPicture, KeyPicture, MessageRecord, NodeFace, Sample } from './events.ts'
-import type { Stretch } from './ribbon.ts'
+import type { InvariantRow, JobProgress, RingLayout, ShardLayout } from '../modes/face.ts'
+import { DEFAULT_LEADER_LABELS, type DisplayLabels } from '../modes/lead-words.ts'
+import type { HealthState, ModeBanner } from '../modes/mode.ts'
+import type { ImpairedLink, KeyPlacement, MessageRecord, ReplicaValues, SampledStatusRow, SampleEvent } from './events.ts'
+import type { OpenHealthInterval } from './ribbon.ts'
 
 export { reduceScene } from './reduce.ts'
-export type { Stretch }
+export type { OpenHealthInterval }
 
-export interface Mark {
+export interface SceneFaultMark {
   readonly atNs: number
   readonly kind: 'fault' | 'undone'
-  /** The command: `kill n3`. */
+  /** The command, such as `kill n3`. */
   readonly text: string
 }
 
-/** An entry that was there and is not any more, or has another term now: shown for a moment. */
-export interface Overwritten {
+/** A range of log entries that were truncated or overwritten, and are briefly highlighted. */
+export interface OverwrittenEntries {
   readonly atNs: number
   readonly from: number
   readonly to: number
 }
 
-export interface NodeScene extends NodeFace {
-  readonly overwritten: Overwritten | null
+export interface NodeScene extends SampledStatusRow {
+  readonly overwritten: OverwrittenEntries | null
 }
 
-export interface TempoPoint extends Omit<Extract<Sample, { type: 'tempo' }>, 'type'> {
+export interface ThroughputPoint extends Omit<Extract<SampleEvent, { type: 'tempo' }>, 'type'> {
   readonly atNs: number
 }
 
-/** A command that was given, and its answer once there is one. */
 export interface CommandScene {
   readonly atNs: number
   readonly text: string
   readonly author: string
-  /** `Answer` of the lab, as it stands in the event. */
+  /** The lab's `Answer`, as recorded in the event. */
   readonly answer: unknown
 }
 
 export interface Scene {
-  /** Of the newest event. */
+  /** The time of the latest event. */
   readonly nowNs: number
   readonly mode: string
   readonly seed: number | null
   readonly bug: string
-  /** How many nodes may fail (f); null where the mode has no such number. */
+  /** Number of node failures tolerated (f); null if the mode has no such number. */
   readonly tolerates: number | null
-  readonly banner: Banner | null
-  /** In row order, helpers last. */
+  readonly banner: ModeBanner | null
+  /** The nodes in row order, followed by the helpers. */
   readonly nodes: readonly NodeScene[]
   readonly leader: EndpointId | null
   readonly term: number | null
-  /** What the mode calls these two. */
-  readonly led: ShownWords
-  readonly facts: Extract<Sample, { type: 'cluster' }>['facts']
+  /** The mode's names for its leader and terms. */
+  readonly led: DisplayLabels
+  readonly facts: Extract<SampleEvent, { type: 'cluster' }>['facts']
   readonly observed: { readonly state: HealthState; readonly why: string; readonly sinceNs: number } | null
-  readonly predicted: Extract<Sample, { type: 'cluster' }>['predicted'] | null
+  readonly predicted: Extract<SampleEvent, { type: 'cluster' }>['predicted'] | null
   readonly faults: readonly string[]
-  /** Through whom clients get answers; null: nobody has told. */
+  /** The endpoints that serve clients; null if not reported. */
   readonly answering: readonly EndpointId[] | null
-  /** When a server, a link or the leader last changed. Nanoseconds since the run began; null: none did. */
+  /** When a server, a link or the leader last changed; null if none has. */
   readonly changedNs: number | null
-  /** `answering` may rest on answers from before that change. */
+  /** Whether `answering` may still be based on probes from before that change. */
   readonly settling: boolean
-  readonly ribbon: readonly Stretch[]
-  readonly marks: readonly Mark[]
-  readonly tempo: readonly TempoPoint[]
-  readonly bent: readonly BentLink[]
-  /** The newest `traffic`. */
-  readonly traffic: Extract<Sample, { type: 'traffic' }> | null
-  /** Batches as they came, oldest first; together the last seconds. */
+  readonly ribbon: readonly OpenHealthInterval[]
+  readonly marks: readonly SceneFaultMark[]
+  readonly tempo: readonly ThroughputPoint[]
+  readonly bent: readonly ImpairedLink[]
+  /** The latest `traffic` sample. */
+  readonly traffic: Extract<SampleEvent, { type: 'traffic' }> | null
+  /** The batches of traced messages from the last seconds, oldest first. */
   readonly messages: readonly (readonly MessageRecord[])[]
-  /** Of each batch: how many more there were that it does not name. */
+  /** Number of omitted messages for each batch in `messages`. */
   readonly unseen: readonly number[]
   readonly invariants: readonly InvariantRow[]
-  readonly ring: RingPicture | null
-  readonly parts: PartsPicture | null
-  readonly tasks: TasksPicture | null
-  readonly keys: readonly KeyPicture[]
-  /** Of the key that was used last; null while none was. */
-  readonly copies: CopiesPicture | null
-  /** Those with a line for people, newest last. */
+  readonly ring: RingLayout | null
+  readonly parts: ShardLayout | null
+  readonly tasks: JobProgress | null
+  readonly keys: readonly KeyPlacement[]
+  /** The replicas' values of the most recently used key; null before the first use. */
+  readonly copies: ReplicaValues | null
+  /** The events that have display text, oldest first. */
   readonly events: readonly LabEvent[]
   readonly commands: readonly CommandScene[]
-  /** The block of a lab file that runs. */
+  /** The block of the lab file that is running. */
   readonly block: { readonly heading: string; readonly line: number; readonly file: string } | null
-  /** Since the run began: has anything been broken yet? */
   readonly faultCount: number
 }
 
-/** Before the first event: `nodes` that start. */
-export function emptyScene(mode: string, ids: readonly EndpointId[], banner: Banner | null = null): Scene {
+/** Returns the scene before the first event, with all nodes in state `starting`. */
+export function emptyScene(mode: string, ids: readonly EndpointId[], banner: ModeBanner | null = null): Scene {
   return {
     nowNs: 0,
     mode,
@@ -107,7 +105,7 @@ export function emptyScene(mode: string, ids: readonly EndpointId[], banner: Ban
     nodes: ids.map(startingNode),
     leader: null,
     term: null,
-    led: USUAL_WORDS,
+    led: DEFAULT_LEADER_LABELS,
     facts: null,
     observed: null,
     predicted: null,

@@ -1,47 +1,45 @@
-/** What a value from a file has to be, put together from small tests. */
-export type Shape = (value: unknown) => boolean
+/** A test of an untrusted value's type. The combinators below build schemas from such tests. */
+export type TypePredicate = (value: unknown) => boolean
 
-export const text: Shape = (value) => typeof value === 'string'
-export const number: Shape = (value) => typeof value === 'number' && Number.isFinite(value)
-export const truth: Shape = (value) => typeof value === 'boolean'
-export const anything: Shape = () => true
+export const text: TypePredicate = (value) => typeof value === 'string'
+export const number: TypePredicate = (value) => typeof value === 'number' && Number.isFinite(value)
+export const boolean: TypePredicate = (value) => typeof value === 'boolean'
+export const anything: TypePredicate = () => true
 
-export function upTo(most: number): Shape {
-  return (value) => typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= most
+export function upTo(max: number): TypePredicate {
+  return (value) => typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= max
 }
 
-export function oneOf(...words: readonly string[]): Shape {
-  return (value) => typeof value === 'string' && words.includes(value)
+export function oneOf(...allowed: readonly string[]): TypePredicate {
+  return (value) => typeof value === 'string' && allowed.includes(value)
 }
 
-/** Or null. */
-export function maybe(shape: Shape): Shape {
-  return (value) => value === null || shape(value)
+export function nullable(predicate: TypePredicate): TypePredicate {
+  return (value) => value === null || predicate(value)
 }
 
-/** Or left out. */
-export function optional(shape: Shape): Shape {
-  return (value) => value === undefined || shape(value)
+export function optional(predicate: TypePredicate): TypePredicate {
+  return (value) => value === undefined || predicate(value)
 }
 
-export function list(shape: Shape): Shape {
-  return (value) => Array.isArray(value) && value.every(shape)
+export function list(predicate: TypePredicate): TypePredicate {
+  return (value) => Array.isArray(value) && value.every(predicate)
 }
 
-export function tuple(...shapes: readonly Shape[]): Shape {
-  return (value) => Array.isArray(value) && shapes.every((shape, at) => shape(value[at]))
+export function tuple(...predicates: readonly TypePredicate[]): TypePredicate {
+  return (value) => Array.isArray(value) && predicates.every((predicate, at) => predicate(value[at]))
 }
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Of a type `T` every field has its shape, so that a new one is not forgotten. */
-export function fields<T = Readonly<Record<string, unknown>>>(shapes: { readonly [field in keyof T]-?: Shape }): Shape {
-  const known = Object.entries<Shape>(shapes)
-  return (value) => isObject(value) && known.every(([name, shape]) => shape(Object.hasOwn(value, name) ? value[name] : undefined))
+/** Tests an object field by field. The type parameter forces a predicate for every field of `T`. */
+export function fields<T = Readonly<Record<string, unknown>>>(predicates: { readonly [field in keyof T]-?: TypePredicate }): TypePredicate {
+  const entries = Object.entries<TypePredicate>(predicates)
+  return (value) => isObject(value) && entries.every(([name, predicate]) => predicate(Object.hasOwn(value, name) ? value[name] : undefined))
 }
 
-export function each(shape: Shape): Shape {
-  return (value) => isObject(value) && Object.values(value).every(shape)
+export function recordOf(predicate: TypePredicate): TypePredicate {
+  return (value) => isObject(value) && Object.values(value).every(predicate)
 }

@@ -1,16 +1,16 @@
-/** Answers, errors and lines of text as rows. */
+/** Formats command results, errors and plain text as screen rows. */
 import { chopToWidth, printable, textWidth, wrapLine } from '../lab/execute/text-width.ts'
 import type { Answer } from '../lab/types.ts'
 import { isUsageError } from './lab-port.ts'
-import { type Row, span, type Tone } from './style.ts'
+import { type StyledRow, span, type Tone } from './style.ts'
 
 export const answerTones: Readonly<Record<Answer['status'], Tone>> = { ok: 'good', fail: 'bad', unknown: 'warn', refused: 'warn' }
 
-/** More of a command than this pushes off the screen what came of it. Cells. */
-export const LONGEST_COMMAND = 300
+/** Longer commands are truncated on screen, so that they do not push their result out of view. */
+export const MAX_COMMAND_CELLS = 300
 
-/** Lines broken between words; a word that is longer than a row is broken where it must. */
-export function foldedText(lines: readonly string[], columns: number, tone: Tone = 'plain'): readonly Row[] {
+/** Word-wraps lines to rows. A word longer than a row is split. */
+export function wrapToRows(lines: readonly string[], columns: number, tone: Tone = 'plain'): readonly StyledRow[] {
   const cells = Math.max(8, columns)
   return lines
     .flatMap((line) => printable(line).split('\n'))
@@ -19,14 +19,14 @@ export function foldedText(lines: readonly string[], columns: number, tone: Tone
     .map((text) => [span(text, tone)])
 }
 
-/** A command to be copied stands whole: behind the words about it, or on a line of its own where it does not fit there. */
-export function aboutCommand(words: string, command: string, columns: number): readonly string[] {
-  const beside = `${words} ${command}`
-  return textWidth(beside) <= columns ? [beside] : [words, command]
+/** Puts a command after its label if both fit, or else on its own line, so that it can be copied in one piece. */
+export function labelCommand(label: string, command: string, columns: number): readonly string[] {
+  const oneLine = `${label} ${command}`
+  return textWidth(oneLine) <= columns ? [oneLine] : [label, command]
 }
 
-/** Bad grammar speaks for itself; anything else broke the lab. */
-export function errorText(error: unknown): string {
+/** A usage error is shown as it is; any other error is reported as a failure of the lab. */
+export function commandErrorText(error: unknown): string {
   if (isUsageError(error)) return error.beside ?? error.message
   return `the lab failed: ${error instanceof Error ? error.message : String(error)}`
 }

@@ -1,15 +1,15 @@
-/** Answers and events as lines for people, the same at the prompt and in a pipe. */
+/** Formats command results and events as text, shared by the interactive prompt and piped mode. */
 
 import { printable } from '../lab/execute/text-width.ts'
 import { formatAnswer } from '../lab/language/answers.ts'
-import { commandWord } from '../lab/language/which-command.ts'
+import { commandNameOfLine } from '../lab/language/which-command.ts'
 import type { Answer, LabEvent } from '../lab/types.ts'
 import { eventLine } from '../report/format.ts'
 
 export interface AnswerText {
-  /** The answer itself, as labs compare it. */
+  /** The result, in the form that lab files compare against. */
   readonly lines: readonly string[]
-  /** Node, how it was answered, time: shown dim beside the first line, no part of the answer. */
+  /** Node, note and latency. Shown dimmed beside the first line, and never compared. */
   readonly aside: string
 }
 
@@ -17,21 +17,21 @@ export function answerText(line: string, answer: Answer): AnswerText {
   const aside = [answer.node ?? '', answer.note === undefined ? '' : `(${printable(answer.note)})`, `${Math.round(answer.ms)} ms`]
     .filter((part) => part !== '')
     .join(' ')
-  return { lines: formatAnswer(answer, commandWord(line)).map(printable), aside }
+  return { lines: formatAnswer(answer, commandNameOfLine(line)).map(printable), aside }
 }
 
-/** `# +1.204s n3 became leader, term 5`; null for events only programs read. */
+/** Formats an event as `# +1.204s n3 became leader, term 5`. Returns null for events without text. */
 export function eventText(event: LabEvent): string | null {
   return event.text === undefined ? null : printable(eventLine(event)).replaceAll('\n', ' ')
 }
 
-/** Events that repeat what the reader has just typed or been answered. */
-export function isEcho(event: LabEvent): boolean {
+/** Whether the event only repeats a command or its result, which the user has already seen. */
+export function isCommandEcho(event: LabEvent): boolean {
   return event.type === 'command' || event.type === 'answer'
 }
 
-/** Whether a line ends in an `&` of its own, outside quotes and comments: then nobody waits for it. */
-export function isBackground(line: string): boolean {
+/** Whether the line ends in `&` outside quotes and comments, and so runs in the background. */
+export function isBackgroundCommand(line: string): boolean {
   let quoted = false
   let last = ''
   for (let at = 0; at < line.length; at++) {

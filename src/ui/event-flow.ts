@@ -1,43 +1,43 @@
 /**
- * How many event lines a screen can take before nobody can read or type any more: a bucket. What does not fit is counted and said in one line;
- * what tells of verdicts, health and faults always fits.
+ * A token bucket that limits event lines in the transcript, so that an event storm leaves the prompt usable. Suppressed events are counted;
+ * verdicts, health changes and faults always pass.
  */
 import type { LabEvent } from '../lab/types.ts'
 
-/** Lines at once, as an election of nine nodes makes them. */
+/** Bucket size: enough lines for an election among nine nodes. */
 const BURST = 60
-/** Lines a second, for as long as it lasts. */
+/** Sustained rate, in lines per second. */
 const PER_SECOND = 8
-/** The count is told this often while the storm goes on. Milliseconds. */
-const TOLD_EVERY_MS = 1000
+/** Minimum interval between two reports of the suppressed count. */
+const REPORT_INTERVAL_MS = 1000
 
-const always: readonly string[] = ['health', 'finding', 'broken', 'fault', 'undone', 'check', 'failure']
+const NEVER_SUPPRESSED: readonly string[] = ['health', 'finding', 'broken', 'fault', 'undone', 'check', 'failure']
 
-export class EventFlow {
-  #room = BURST
-  #atMs = 0
-  #left = 0
-  #toldMs = Number.NEGATIVE_INFINITY
+export class EventRateLimiter {
+  #tokens = BURST
+  #refilledMs = 0
+  #suppressed = 0
+  #reportedMs = Number.NEGATIVE_INFINITY
 
-  /** Whether `event` is to be shown now. */
+  /** Returns whether to show the event. */
   admit(event: LabEvent, nowMs: number): boolean {
-    this.#room = Math.min(BURST, this.#room + ((nowMs - this.#atMs) / 1000) * PER_SECOND)
-    this.#atMs = nowMs
-    if (always.includes(event.type) || event.failed === true) return true
-    if (this.#room < 1) {
-      this.#left++
+    this.#tokens = Math.min(BURST, this.#tokens + ((nowMs - this.#refilledMs) / 1000) * PER_SECOND)
+    this.#refilledMs = nowMs
+    if (NEVER_SUPPRESSED.includes(event.type) || event.failed === true) return true
+    if (this.#tokens < 1) {
+      this.#suppressed++
       return false
     }
-    this.#room--
+    this.#tokens--
     return true
   }
 
-  /** How many were kept back since it was last told; 0 while it is too soon to tell. */
-  told(nowMs: number): number {
-    if (this.#left === 0 || nowMs - this.#toldMs < TOLD_EVERY_MS) return 0
-    const left = this.#left
-    this.#left = 0
-    this.#toldMs = nowMs
-    return left
+  /** Returns and resets the number of suppressed events. Returns 0 if the last report was too recent. */
+  takeSuppressedCount(nowMs: number): number {
+    if (this.#suppressed === 0 || nowMs - this.#reportedMs < REPORT_INTERVAL_MS) return 0
+    const count = this.#suppressed
+    this.#suppressed = 0
+    this.#reportedMs = nowMs
+    return count
   }
 }

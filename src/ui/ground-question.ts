@@ -1,64 +1,64 @@
-/** One question to the terminal after the colour of its ground, and its answer, which comes among the keys whenever it comes. */
+/** Asks the terminal once for its background colour, and filters the asynchronous reply out of the keyboard input. */
 import type { ReadStream } from 'node:tty'
-import { ASK_GROUND, GroundAnswer } from './ground.ts'
-import type { Look } from './look.ts'
+import { BACKGROUND_QUERY, BackgroundReplyParser } from './ground.ts'
+import type { TerminalTheme } from './look.ts'
 
-/** So long after the question a terminal that is given back is still listened to: the shell would take a late answer for typed text. */
-const ANSWERS_WITHIN_MS = 1_000
+/** On exit, input is still read until this long after the query. Otherwise the shell would receive a late reply as typed text. */
+const REPLY_TIMEOUT_MS = 1_000
 
-/** A terminal that is given back, but for an answer that is still to come. */
-export interface Late {
-  readonly over: Promise<void>
-  /** Somebody else listens from now on. */
-  end(): void
+/** An outstanding reply that is awaited before the terminal is returned to the shell. */
+export interface PendingReply {
+  readonly done: Promise<void>
+  /** Stops waiting, because another reader takes over the input. */
+  cancel(): void
 }
 
-export class GroundQuestion {
-  readonly #look: Look
-  readonly #answer = new GroundAnswer()
-  #askedMs: number | null = null
+export class BackgroundQuery {
+  readonly #look: TerminalTheme
+  readonly #parser = new BackgroundReplyParser()
+  #sentMs: number | null = null
 
-  /** `look` hears the answer. */
-  constructor(look: Look) {
+  /** `look` receives the background colour. */
+  constructor(look: TerminalTheme) {
     this.#look = look
   }
 
-  /** Once, and only if the answer could change anything. */
-  ask(write: (text: string) => void): void {
-    if (this.#askedMs !== null || !this.#look.wantsGround) return
-    this.#askedMs = performance.now()
-    write(ASK_GROUND)
+  /** Sends the query at most once, and only if the reply could change the palette. */
+  send(write: (text: string) => void): void {
+    if (this.#sentMs !== null || !this.#look.needsBackground) return
+    this.#sentMs = performance.now()
+    write(BACKGROUND_QUERY)
   }
 
-  /** The keys in it. `changed`: the answer was there, too, and what is drawn may have other colours now. */
-  take(bytes: Uint8Array): { readonly keys: Uint8Array; readonly changed: boolean } {
-    if (this.#askedMs === null) return { keys: bytes, changed: false }
-    const { keys, ground } = this.#answer.take(bytes)
-    if (ground !== null) this.#look.hear(ground)
+  /** Returns the input without the reply. `changed` is true if the reply was in it, so the palette may have changed. */
+  filterInput(bytes: Uint8Array): { readonly keys: Uint8Array; readonly changed: boolean } {
+    if (this.#sentMs === null) return { keys: bytes, changed: false }
+    const { keys, ground } = this.#parser.feed(bytes)
+    if (ground !== null) this.#look.setBackground(ground)
     return { keys, changed: ground !== null }
   }
 
-  /** Listens on, until the answer is there or will not come any more, then calls `letGo`. Null where nothing is owed. */
-  late(input: ReadStream, letGo: () => void): Late | null {
-    const leftMs = this.#askedMs === null || this.#answer.done ? 0 : this.#askedMs + ANSWERS_WITHIN_MS - performance.now()
-    if (leftMs <= 0) return null
+  /** Reads input until the reply arrives or times out, then calls `release`. Returns null if no reply is outstanding. */
+  drainReply(input: ReadStream, release: () => void): PendingReply | null {
+    const remainingMs = this.#sentMs === null || this.#parser.done ? 0 : this.#sentMs + REPLY_TIMEOUT_MS - performance.now()
+    if (remainingMs <= 0) return null
     let end = (): void => {}
     const over = new Promise<void>((resolve) => {
-      const leave = (): void => {
+      const finish = (): void => {
         end()
-        letGo()
+        release()
       }
-      const take = (bytes: Uint8Array): void => {
-        if (this.take(bytes).changed) leave()
+      const onData = (bytes: Uint8Array): void => {
+        if (this.filterInput(bytes).changed) finish()
       }
-      const timer = setTimeout(leave, leftMs)
-      input.on('data', take).on('end', leave).on('error', leave)
+      const timer = setTimeout(finish, remainingMs)
+      input.on('data', onData).on('end', finish).on('error', finish)
       end = () => {
         clearTimeout(timer)
-        input.off('data', take).off('end', leave).off('error', leave)
+        input.off('data', onData).off('end', finish).off('error', finish)
         resolve()
       }
     })
-    return { over, end: () => end() }
+    return { done: over, cancel: () => end() }
   }
 }

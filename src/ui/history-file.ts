@@ -1,33 +1,35 @@
-/** The prompt's history, one line each, under the user's state folder. A prompt without a writable home still works. */
+/**
+ * Persists the prompt's command history in the user's state folder. I/O errors are ignored, so the prompt works without a writable home.
+ */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { makeFolder } from '../host/make-folder.ts'
-import { replaceFile } from '../host/whole-file.ts'
-import { MAX_HISTORY, remember } from './line-editor.ts'
+import { writeFileAtomically } from '../host/whole-file.ts'
+import { addToHistory, MAX_HISTORY } from './line-editor.ts'
 
-export function readHistory(file: string): readonly string[] {
-  return remember([], linesOf(file))
+export function readCommandHistory(file: string): readonly string[] {
+  return addToHistory([], readLines(file))
 }
 
-/** Adds `lines` at the end, in one write, so that labs side by side keep each other's. Answers whether it could. */
-export function appendHistory(file: string, lines: readonly string[]): boolean {
+/** Appends the lines in a single write, so that concurrent labs do not overwrite each other. Returns false on failure. */
+export function appendCommandHistory(file: string, lines: readonly string[]): boolean {
   if (lines.length === 0) return true
   try {
     makeFolder(dirname(file), 0o700)
     appendFileSync(file, lines.map((line) => `${line}\n`).join(''), { mode: 0o600 })
-    // Seldom: what another lab adds in this very moment is lost.
-    if (linesOf(file).length > 2 * MAX_HISTORY) shorten(file)
+    // Truncate rarely, because a concurrent append by another lab would be lost.
+    if (readLines(file).length > 2 * MAX_HISTORY) truncateHistory(file)
     return true
   } catch {
     return false
   }
 }
 
-function shorten(file: string): void {
-  replaceFile(file, `${readHistory(file).join('\n')}\n`, 0o600)
+function truncateHistory(file: string): void {
+  writeFileAtomically(file, `${readCommandHistory(file).join('\n')}\n`, 0o600)
 }
 
-function linesOf(file: string): readonly string[] {
+function readLines(file: string): readonly string[] {
   try {
     return readFileSync(file, 'utf8').split('\n')
   } catch {

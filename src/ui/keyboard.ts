@@ -1,22 +1,22 @@
-/** Bytes from the terminal to keys, in time: a lone escape byte is the key when nothing follows it for a moment. */
-import { type Key, KeyReader } from './keys.ts'
+/** Feeds terminal input to the key parser, and resolves a lone ESC byte as the Escape key after a timeout. */
+import { type Key, KeyParser } from './keys.ts'
 
-/** After a lone escape byte this long, it was the key. */
-const ESCAPE_MS = 50
+/** An ESC byte with nothing after it for this long is the Escape key, not the start of a sequence. */
+const ESCAPE_TIMEOUT_MS = 50
 
 export class Keyboard {
-  readonly #reader = new KeyReader()
-  readonly #pressed: (keys: readonly Key[]) => void
+  readonly #parser = new KeyParser()
+  readonly #onKeys: (keys: readonly Key[]) => void
   #timer: NodeJS.Timeout | null = null
 
-  constructor(pressed: (keys: readonly Key[]) => void) {
-    this.#pressed = pressed
+  constructor(onKeys: (keys: readonly Key[]) => void) {
+    this.#onKeys = onKeys
   }
 
   feed(bytes: Uint8Array): void {
     this.stop()
-    this.#pressed(this.#reader.feed(bytes))
-    if (this.#reader.waiting) this.#timer = setTimeout(() => this.#pressed(this.#reader.settle()), ESCAPE_MS)
+    this.#onKeys(this.#parser.feed(bytes))
+    if (this.#parser.hasPartialSequence) this.#timer = setTimeout(() => this.#onKeys(this.#parser.flush()), ESCAPE_TIMEOUT_MS)
   }
 
   stop(): void {

@@ -1,50 +1,48 @@
-/**
- * The little that a screen or a pipe needs of the lab. The real Lab has more; tests bring a fake one.
- */
-import type { Judged } from '../lab/judge/checked.ts'
+/** The subset of the Lab interface that the TUI and piped mode use. Tests supply a fake. */
+import type { VerdictCoverage } from '../lab/judge/checked.ts'
 import type { Answer, LabEvent } from '../lab/types.ts'
 import type { Scene } from '../stream/scene.ts'
 
-/** Words that may stand at the cursor instead of `line.slice(from, cursor)`. */
+/** Completion candidates, each a replacement for `line.slice(from, cursor)`. */
 export interface Completion {
   readonly from: number
   readonly candidates: readonly string[]
 }
 
-/** What a lab was opened with: enough to open the same one again. */
-export interface Setup {
+/** The options that a lab was opened with; enough to open an identical one. */
+export interface LabSetup {
   readonly mode: string
   readonly nodes: number
   readonly seed: string
-  /** Those that were named. */
+  /** Only the settings that were given explicitly. */
   readonly settings: readonly { readonly name: string; readonly value: string }[]
 }
 
 export interface LabPort {
   /**
-   * Runs one line of the language. Resolves when the command has ended, also for a line that ends in `&`: whoever called decides whether to
-   * wait. Rejects only on bad grammar (see `isUsageError`) or when the lab itself broke. After `signal` aborts, the answer may be anything.
+   * Runs one command and resolves when it ends, even if the line ends in `&`: the caller decides whether to wait. Rejects only on a usage
+   * error (see `isUsageError`) or if the lab itself fails. After `signal` aborts, the result is unspecified.
    */
   do(line: string, options?: { readonly signal?: AbortSignal }): Promise<Answer>
-  /** An event with `failed: true` is an `always` that broke. */
+  /** An event with `failed: true` reports a violated `always` assertion. */
   on(name: 'event', listener: (event: LabEvent) => void): unknown
-  /** The picture now; another object whenever something changed. */
+  /** The current scene. Immutable: every change produces a new object. */
   readonly scene: Scene
   complete(line: string, cursor: number): Completion
-  /** What is wrong with the words before the one at the cursor, whatever may still follow them. */
+  /** Returns the syntax error in the completed words before the cursor, or null if they could still form a valid command. */
   wrongSoFar?(line: string, cursor: number): string | null
   close(): Promise<void>
-  /** Where this run is written, if anywhere. */
+  /** The run folder; null if the run is not recorded. */
   readonly folder?: string | null
-  /** Resolves when it is open; nothing asked before begins earlier. Absent: it is open. */
+  /** Resolves when the lab is open; no command starts earlier. Absent if the lab is already open. */
   readonly opened?: Promise<unknown>
-  /** How to watch it from another terminal: what to type there, null where nobody can, and the same in words. Null or absent: not known (yet). */
+  /** How to attach the dashboard from another terminal. Null or absent until that is known. */
   readonly dashboard?: LabDashboard | null
-  /** Null while it opens. */
-  readonly setup?: Setup | null
-  /** What the checks said last of this cluster. */
-  readonly judged?: readonly Judged[]
-  /** The command line that does the same again, where it is more than opening the same cluster. */
+  /** Null until the lab is open. */
+  readonly setup?: LabSetup | null
+  /** The latest verdict of each checker for this cluster. */
+  readonly judged?: readonly VerdictCoverage[]
+  /** The command line that repeats this session, if that takes more than reopening the same cluster. */
   readonly again?: string
 }
 
@@ -53,7 +51,7 @@ export interface LabDashboard {
   readonly words: string
 }
 
-/** Bad grammar and bad arguments, whoever throws them, carry `code: 'usage'`; an exit code 2, never a stack trace. */
+/** Whether the error is a syntax or argument error. These are reported with exit code 2 and without a stack trace. */
 export function isUsageError(error: unknown): error is Error & { readonly beside?: string } {
   return error instanceof Error && 'code' in error && error.code === 'usage'
 }

@@ -1,68 +1,68 @@
-/** The style in force. Who says it by hand is obeyed; otherwise the terminal may say later that its ground is light. */
-import { type Colour, isLight, lightByVariable } from './ground.ts'
+/** Selects the colour theme. An explicit choice wins; otherwise the palette follows the background colour that the terminal reports. */
+import { isLight, isLightByColorFgBg, type RgbColour } from './ground.ts'
 import type { PaletteName } from './palette.ts'
 import type { Style } from './style.ts'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** `auto`: the terminal is asked. */
+/** `auto` queries the terminal for its background colour. */
 export const themes = ['auto', 'light', 'dark'] as const
 export type Theme = (typeof themes)[number]
 
-/** Terminals with sixteen colours at most. */
-const SIXTEEN = /^(?:linux|ansi|cygwin|vt\d+.*|.*-16color)$/
+/** Values of `TERM` that support at most 16 colours. */
+const SIXTEEN_COLOUR_TERMS = /^(?:linux|ansi|cygwin|vt\d+.*|.*-16color)$/
 
-/** Of a screen. `NO_COLOR` set and not empty: no colours. */
+/** The style for an interactive terminal. A non-empty `NO_COLOR` disables colours. */
 export function styleFromEnvironment(env: Environment): Style {
   return { colour: (env.NO_COLOR ?? '') === '', weights: true, ascii: env.TERM === 'linux', palette: paletteOf(env) }
 }
 
 function paletteOf(env: Environment): PaletteName {
   const theme = themeOf(env)
-  if (SIXTEEN.test(env.TERM ?? '')) return 'sixteen'
+  if (SIXTEEN_COLOUR_TERMS.test(env.TERM ?? '')) return 'sixteen'
   if (theme !== 'auto') return theme
-  return lightByVariable(env.COLORFGBG) === true ? 'light' : 'dark'
+  return isLightByColorFgBg(env.COLORFGBG) === true ? 'light' : 'dark'
 }
 
-/** A word that is none of the three counts as `auto`. */
-function themeOf({ SPLITBRAIN_THEME: said }: Environment): Theme {
-  return themes.find((theme) => theme === said) ?? 'auto'
+/** An unrecognised value of `SPLITBRAIN_THEME` means `auto`. */
+function themeOf({ SPLITBRAIN_THEME: requested }: Environment): Theme {
+  return themes.find((theme) => theme === requested) ?? 'auto'
 }
 
-/** The environment with what `--theme` says, which comes first. */
+/** Returns the environment with `SPLITBRAIN_THEME` overridden by the `--theme` flag. */
 export function withTheme(env: Environment, theme: Theme | undefined): Environment {
   return theme === undefined ? env : { ...env, SPLITBRAIN_THEME: theme }
 }
 
-/** What terminals have said in this process, so that a second screen begins in the right colours. */
-const heard = new WeakMap<object, Colour>()
+/** Background colours already reported by each terminal, so that a second screen starts with the right palette. */
+const knownBackgrounds = new WeakMap<object, RgbColour>()
 
-export class Look {
+export class TerminalTheme {
   readonly #terminal: object
-  readonly #isAsked: boolean
+  readonly #isAutoDetected: boolean
   #style: Style
 
-  /** `terminal`: what is drawn on, the same object for each screen. */
-  constructor(env: Environment, terminal: object, more: Partial<Style> = {}) {
+  /** `terminal` is the cache key for the background colour: pass the same output stream for every screen. */
+  constructor(env: Environment, terminal: object, overrides: Partial<Style> = {}) {
     this.#terminal = terminal
     const style = styleFromEnvironment(env)
-    this.#style = { ...style, ...more }
-    this.#isAsked = themeOf(env) === 'auto' && style.colour && style.palette !== 'sixteen'
-    const ground = heard.get(terminal)
-    if (ground !== undefined) this.hear(ground)
+    this.#style = { ...style, ...overrides }
+    this.#isAutoDetected = themeOf(env) === 'auto' && style.colour && style.palette !== 'sixteen'
+    const background = knownBackgrounds.get(terminal)
+    if (background !== undefined) this.setBackground(background)
   }
 
   get style(): Style {
     return this.#style
   }
 
-  /** Whether the terminal's answer would change anything, and is not there yet. */
-  get wantsGround(): boolean {
-    return this.#isAsked && !heard.has(this.#terminal)
+  /** Whether the background colour is still unknown and could change the palette. */
+  get needsBackground(): boolean {
+    return this.#isAutoDetected && !knownBackgrounds.has(this.#terminal)
   }
 
-  hear(ground: Colour): void {
-    heard.set(this.#terminal, ground)
-    if (this.#isAsked) this.#style = { ...this.#style, palette: isLight(ground) ? 'light' : 'dark' }
+  setBackground(background: RgbColour): void {
+    knownBackgrounds.set(this.#terminal, background)
+    if (this.#isAutoDetected) this.#style = { ...this.#style, palette: isLight(background) ? 'light' : 'dark' }
   }
 }

@@ -1,18 +1,18 @@
-/** A lab that is still starting: what is asked of it waits, so that the prompt is live before the first node is. */
+/** A proxy for a lab that is still starting. Commands wait until it is open, so the prompt is usable before the first node is up. */
 
 import type { Answer, LabEvent } from '../lab/types.ts'
 import type { Scene } from '../stream/scene.ts'
-import type { Completion, LabDashboard, LabPort, Setup } from './lab-port.ts'
+import type { Completion, LabDashboard, LabPort, LabSetup } from './lab-port.ts'
 
 export class OpeningLab implements LabPort {
-  /** For a lab that cannot be opened it stays pending: whoever leaves says why. */
+  /** Never settles if opening fails; `onFailure` reports that. */
   readonly opened: Promise<LabPort>
   readonly #opening: Promise<LabPort>
   readonly #listeners: ((event: LabEvent) => void)[] = []
   readonly #starting: Scene
   #lab: LabPort | null = null
 
-  /** `onFailure` hears why the lab could not be opened. */
+  /** `onFailure` receives the error if the lab cannot be opened. */
   constructor(opening: Promise<LabPort>, starting: Scene, onFailure: (error: unknown) => void) {
     this.#opening = opening
     this.#starting = starting
@@ -29,7 +29,7 @@ export class OpeningLab implements LabPort {
     return this.#lab?.folder ?? null
   }
 
-  get setup(): Setup | null {
+  get setup(): LabSetup | null {
     return this.#lab?.setup ?? null
   }
 
@@ -68,7 +68,7 @@ export class OpeningLab implements LabPort {
     return this.#lab?.wrongSoFar?.(line, cursor) ?? null
   }
 
-  /** Resolves when nothing is left running, also of a lab that was left while it opened. */
+  /** Resolves once all processes have stopped, even if the lab was still opening. */
   async close(): Promise<void> {
     const lab = await this.#opening.catch(() => null)
     await lab?.close()

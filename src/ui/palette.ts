@@ -1,25 +1,25 @@
 /**
- * The colours of each tone, for a dark ground and for a light one. They are of the 256 whose look is the same on every terminal, and each is at least 4.5 times
- * as light or as dark as what it stands on (WCAG 2, contrast of text): a projector takes more away than a screen.
+ * SGR codes of each tone for dark and light backgrounds. The colours come from the fixed part of the 256-colour palette, and have a
+ * contrast of at least 4.5:1 (WCAG 2), so that they stay legible on a projector.
  */
 import type { Tone } from './style.ts'
 
-/** `sixteen`: for terminals that have no more; how those look is the terminal's affair. */
+/** `sixteen` is for 16-colour terminals, which define the actual colours themselves. */
 export type PaletteName = 'dark' | 'light' | 'sixteen'
 
 export type Palette = Readonly<Record<Tone, string>>
 
-/** What no palette changes: the terminal's own text on its own ground. */
-const OWN = { plain: '', bold: '1', reverse: '7' } as const
+/** Tones that use the terminal's default colours in every palette. */
+const DEFAULT_COLOUR_TONES = { plain: '', bold: '1', reverse: '7' } as const
 
 const text = (colour: number): string => `38;5;${colour}`
-const badge = (colour: number, ground: number): string => `38;5;${colour};48;5;${ground}`
+const badge = (colour: number, background: number): string => `38;5;${colour};48;5;${background}`
 const BLACK = 16
 const WHITE = 231
 
 export const palettes: Readonly<Record<PaletteName, Palette>> = {
   dark: {
-    ...OWN,
+    ...DEFAULT_COLOUR_TONES,
     dim: text(247),
     good: text(114),
     warn: text(221),
@@ -42,7 +42,7 @@ export const palettes: Readonly<Record<PaletteName, Palette>> = {
     'hue5-badge': badge(BLACK, 159),
   },
   light: {
-    ...OWN,
+    ...DEFAULT_COLOUR_TONES,
     dim: text(241),
     good: text(22),
     warn: text(94),
@@ -65,13 +65,13 @@ export const palettes: Readonly<Record<PaletteName, Palette>> = {
     'hue5-badge': badge(WHITE, 58),
   },
   sixteen: {
-    ...OWN,
+    ...DEFAULT_COLOUR_TONES,
     dim: '2',
     good: '32',
     warn: '33',
     bad: '31',
     accent: '36',
-    // Black on the colour: the ground's own colour could not be read there on a light one.
+    // Badges use black text: reverse video would be unreadable on a light background.
     'good-badge': '30;42',
     'warn-badge': '30;43',
     'bad-badge': '30;41',

@@ -1,56 +1,57 @@
-/** The commands that were submitted and have not ended. Nothing waits for them but their script. */
-import { attempt } from '../lab/language/errors.ts'
+/**
+ * Tracks submitted commands until they end. Commands run concurrently, except that lines pasted together form a script and run in order.
+ */
+import { tryParse } from '../lab/language/errors.ts'
 import { tokenize } from '../lab/language/tokens.ts'
 import type { Answer } from '../lab/types.ts'
 import type { LabPort } from './lab-port.ts'
-import type { Tally } from './prompt-summary.ts'
-import { asksToLeave } from './typed.ts'
+import type { SessionCounts } from './prompt-summary.ts'
+import { isQuitCommand } from './typed.ts'
 
 export const MAX_PENDING = 1000
 
-/** What became of a command. */
-export type Outcome =
+export type CommandOutcome =
   | { readonly type: 'answer'; readonly answer: Answer }
   | { readonly type: 'lines'; readonly lines: readonly string[] }
   | { readonly type: 'error'; readonly error: unknown }
-  /** Nobody waits for it any more. */
+  /** The user stopped waiting. `asked` is true if the command had already been sent to the lab. */
   | { readonly type: 'stopped'; readonly asked: boolean }
 
-export interface Operation {
+export interface PendingCommand {
   readonly line: string
-  /** Lines of one burst share a number: stopping one drops those behind it. */
+  /** Id shared by lines that were submitted together. Stopping one of them drops the rest. */
   readonly script: number
   readonly sinceMs: number
   readonly abort: AbortController
-  /** The lab has been asked: from now on it may happen. */
+  /** Whether the command has been sent to the lab, and so may take effect. */
   asked: boolean
 }
 
-export interface PendingOptions {
+export interface PendingCommandsOptions {
   readonly lab: LabPort
-  /** Commands that the prompt answers itself, as lines. */
+  /** Commands handled by the prompt itself; each returns its output lines. */
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
-  readonly tally: Tally
+  readonly tally: SessionCounts
   /** Monotonic milliseconds. */
   now(): number
   remember(line: string): void
-  begun(operation: Operation): void
-  /** Once for each that begun. */
-  ended(operation: Operation, outcome: Outcome): void
+  started(command: PendingCommand): void
+  /** Called exactly once for each started command. */
+  ended(command: PendingCommand, outcome: CommandOutcome): void
   quit(): void
-  /** Leaves for a lesson, unless it is stopped before; rejects with a usage error where there is none of that name. */
+  /** Exits to play a lesson, unless `signal` aborts first. Rejects with a usage error if there is no such lesson. */
   play(lesson: string, signal: AbortSignal): Promise<void>
 }
 
 export class PendingCommands {
-  readonly #options: PendingOptions
-  #list: readonly Operation[] = []
-  #scripts = 0
-  /** When the newest script, and what it waited for, has ended. */
-  #ended: Promise<void> = Promise.resolve()
+  readonly #options: PendingCommandsOptions
+  #list: readonly PendingCommand[] = []
+  #scriptCount = 0
+  /** Resolves when the newest script, and any script that it waited for, has ended. */
+  #lastScriptDone: Promise<void> = Promise.resolve()
   #opened: boolean
 
-  constructor(options: PendingOptions) {
+  constructor(options: PendingCommandsOptions) {
     this.#options = options
     const { opened } = options.lab
     this.#opened = opened === undefined
@@ -60,88 +61,88 @@ export class PendingCommands {
   }
 
   /** Oldest first. */
-  get list(): readonly Operation[] {
+  get list(): readonly PendingCommand[] {
     return this.#list
   }
 
   /**
-   * Lines of one burst: each waits for the one before, and the first for the newest script if they follow it. Answers how many were taken;
-   * more than `MAX_PENDING` may not wait at once.
+   * Runs the lines in order as one script; with `follows`, after the previous script. Returns the number of lines accepted: at most
+   * MAX_PENDING may be pending.
    */
   submit(lines: readonly string[], follows = false): number {
-    if (!follows) this.#scripts++
-    const operations = lines.slice(0, Math.max(0, MAX_PENDING - this.#list.length)).map((line) => this.#open(line, this.#scripts))
-    // Nobody has seen an answer before the lab is open: what was typed until then keeps its order too.
-    const waits = follows || !(this.#opened || lines.every(asksToLeave))
-    this.#ended = (waits ? this.#ended : Promise.resolve()).then(() => this.#runInOrder(operations))
-    return operations.length
+    if (!follows) this.#scriptCount++
+    const commands = lines.slice(0, Math.max(0, MAX_PENDING - this.#list.length)).map((line) => this.#register(line, this.#scriptCount))
+    // Commands typed before the lab is open also run in order, because the user has seen no result yet.
+    const waits = follows || !(this.#opened || lines.every(isQuitCommand))
+    this.#lastScriptDone = (waits ? this.#lastScriptDone : Promise.resolve()).then(() => this.#runInOrder(commands))
+    return commands.length
   }
 
-  /** The newest command stops, and with it what waited behind it in the same script. */
+  /** Aborts the newest command and all other pending commands of its script. */
   stopNewest(): void {
     const newest = this.#list.at(-1)
     if (newest === undefined) return
-    for (const operation of this.#list.filter((one) => one.script === newest.script)) {
-      operation.abort.abort()
-      this.#close(operation, { type: 'stopped', asked: operation.asked })
-      this.#options.tally[operation.asked ? 'unknown' : 'refused']++
+    for (const command of this.#list.filter((other) => other.script === newest.script)) {
+      command.abort.abort()
+      this.#finish(command, { type: 'stopped', asked: command.asked })
+      this.#options.tally[command.asked ? 'unknown' : 'refused']++
     }
   }
 
-  /** Nobody waits for any of them any more. */
+  /** Aborts all pending commands without reporting an outcome. */
   abandon(): void {
-    for (const operation of this.#list) operation.abort.abort()
+    for (const command of this.#list) command.abort.abort()
   }
 
-  #open(line: string, script: number): Operation {
+  #register(line: string, script: number): PendingCommand {
     this.#options.remember(line)
-    const operation = { line, script, sinceMs: this.#options.now(), abort: new AbortController(), asked: false }
-    this.#list = [...this.#list, operation]
-    this.#options.begun(operation)
-    return operation
+    const command = { line, script, sinceMs: this.#options.now(), abort: new AbortController(), asked: false }
+    this.#list = [...this.#list, command]
+    this.#options.started(command)
+    return command
   }
 
-  async #runInOrder(operations: readonly Operation[]): Promise<void> {
-    for (const operation of operations) {
-      if (!operation.abort.signal.aborted) await this.#run(operation)
+  async #runInOrder(commands: readonly PendingCommand[]): Promise<void> {
+    for (const command of commands) {
+      if (!command.abort.signal.aborted) await this.#run(command)
     }
   }
 
-  async #run(operation: Operation): Promise<void> {
-    const { line, abort } = operation
+  async #run(command: PendingCommand): Promise<void> {
+    const { line, abort } = command
     const { lab, locals, tally } = this.#options
-    if (asksToLeave(line)) return this.#options.quit()
+    if (isQuitCommand(line)) return this.#options.quit()
     try {
-      const lesson = lessonIn(line)
+      const lesson = parsePlayCommand(line)
       if (lesson !== null) return await this.#options.play(lesson, abort.signal)
       const local = locals.get(line)
       if (local !== undefined) {
-        this.#close(operation, { type: 'lines', lines: await local() })
+        this.#finish(command, { type: 'lines', lines: await local() })
         return
       }
       await lab.opened
       if (abort.signal.aborted) return
-      operation.asked = true
+      command.asked = true
       const answer = await lab.do(line, { signal: abort.signal })
-      if (this.#close(operation, { type: 'answer', answer })) tally[answer.status]++
+      if (this.#finish(command, { type: 'answer', answer })) tally[answer.status]++
     } catch (error) {
-      if (this.#close(operation, { type: 'error', error })) tally.refused++
+      if (this.#finish(command, { type: 'error', error })) tally.refused++
     }
   }
 
-  /** False when it went before. */
-  #close(operation: Operation, outcome: Outcome): boolean {
-    if (!this.#list.includes(operation)) return false
-    this.#list = this.#list.filter((one) => one !== operation)
-    this.#options.ended(operation, outcome)
+  /** Returns false if the command had already finished. */
+  #finish(command: PendingCommand, outcome: CommandOutcome): boolean {
+    if (!this.#list.includes(command)) return false
+    this.#list = this.#list.filter((other) => other !== command)
+    this.#options.ended(command, outcome)
     return true
   }
 }
 
-/** Of `play LESSON`, which may stand in quotes and before a comment. Null for any other line; what is wrong with it the lab will say. */
-function lessonIn(line: string): string | null {
-  const words = /^play\s/.test(line) ? attempt(() => tokenize(line)) : null
-  if (words?.ok !== true || words.value.tokens.length !== 2) return null
-  const lesson = words.value.tokens[1]
+/** Returns the lesson name from `play LESSON`, or null for any other line. The lab reports malformed `play` commands. */
+function parsePlayCommand(line: string): string | null {
+  const tokenized = /^play\s/.test(line) ? tryParse(() => tokenize(line)) : null
+  if (tokenized?.ok !== true || tokenized.value.tokens.length !== 2) return null
+  const lesson = tokenized.value.tokens[1]
   return lesson?.kind === 'word' || lesson?.kind === 'quoted' ? lesson.text : null
 }

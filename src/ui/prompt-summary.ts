@@ -1,16 +1,16 @@
-/** What a session came to, in three lines or four, printed on the normal screen after the lab is left: what they advise can still be done then. */
+/** The three or four summary lines printed to the normal screen when the user leaves the lab. */
 
 import { ellipsize, textWidth } from '../lab/execute/text-width.ts'
-import type { Judged } from '../lab/judge/checked.ts'
-import { baseOfRun, folderWords, wordForRun } from '../lab/run/run-folder.ts'
+import type { VerdictCoverage } from '../lab/judge/checked.ts'
+import { baseOfRun, folderFlagFor, runArgumentFor } from '../lab/run/run-folder.ts'
 import type { InvariantRow } from '../modes/face.ts'
 import { isStarting } from '../stream/ribbon.ts'
 import type { Scene } from '../stream/scene.ts'
-import { toType } from '../to-type.ts'
-import type { LabPort, Setup } from './lab-port.ts'
+import { commandHint } from '../to-type.ts'
+import type { LabPort, LabSetup } from './lab-port.ts'
 
-/** Counted by the screen as it goes; `refused` includes lines that did not parse. */
-export interface Tally {
+/** Command and fault counts of a session. `refused` includes lines that did not parse. */
+export interface SessionCounts {
   readonly startMs: number
   ok: number
   fail: number
@@ -19,52 +19,60 @@ export interface Tally {
   faults: number
 }
 
-export function tally(startMs: number): Tally {
+export function newSessionCounts(startMs: number): SessionCounts {
   return { startMs, ok: 0, fail: 0, unknown: 0, refused: 0, faults: 0 }
 }
 
-export interface SummaryInput {
-  readonly tally: Tally
+export interface ExitSummaryInput {
+  readonly tally: SessionCounts
   readonly scene: Scene
   readonly nowMs: number
-  /** What `replay` takes for it, empty for the last run here; null: nothing was recorded. */
+  /** The argument for `replay`: empty for the latest run in this folder, null if nothing was recorded. */
   readonly run: string | null
-  readonly setup: Setup | null
-  readonly judged: readonly Judged[]
-  /** The command line that does the same again; empty where opening the same cluster is all there is to it. */
+  readonly setup: LabSetup | null
+  readonly judged: readonly VerdictCoverage[]
+  /** The command line that repeats the session; empty if reopening the same cluster is enough. */
   readonly again: string
-  /** What that line needs to keep its runs where this one is kept. */
+  /** Flags that make the repeated session store its runs in the same folder. */
   readonly where?: string
 }
 
-/** As wide as any terminal is; a command to copy may be longer. */
+/** Target line width. Only a command to be copied may be longer. */
 const COLUMNS = 80
 
-/** Of a lab that is being left, from its tally and its last picture. */
-export function summaryOf(
+export function exitSummaryOf(
   { folder = null, setup = null, judged = [], again = '' }: LabPort,
-  counts: Tally,
+  counts: SessionCounts,
   scene: Scene,
 ): readonly string[] {
-  const run = folder === null ? null : wordForRun(folder)
-  const where = folder === null ? '' : folderWords(baseOfRun(folder))
-  return summaryLines({ tally: counts, scene, nowMs: performance.now(), run, setup, judged, again, where })
+  const run = folder === null ? null : runArgumentFor(folder)
+  const where = folder === null ? '' : folderFlagFor(baseOfRun(folder))
+  return exitSummaryLines({ tally: counts, scene, nowMs: performance.now(), run, setup, judged, again, where })
 }
 
-/** What happened, what was judged, and how to go on. A verdict that leaves no room for how to look back has its line alone. */
-export function summaryLines({ tally: counts, scene, nowMs, run, setup, judged, again, where = '' }: SummaryInput): readonly string[] {
+/** Returns the activity, the verdict, and the commands to replay and rerun. The replay command shares the verdict's line if it fits. */
+export function exitSummaryLines({
+  tally: counts,
+  scene,
+  nowMs,
+  run,
+  setup,
+  judged,
+  again,
+  where = '',
+}: ExitSummaryInput): readonly string[] {
   const state = isStarting(scene) ? null : (scene.observed?.state ?? null)
-  const left = `${happened(counts, nowMs)}; left ${state ?? 'starting'}`
-  const whole = [left, ...(state === null ? [] : factWords(scene))].join(', ')
-  const broken = unjudged(scene.invariants, judged).filter(({ holds }) => holds === false)
-  const wrong = broken.length > 0 || judged.some(({ verdict }) => verdict === 'invalid')
-  const verdict = verdictOf(judged, broken) ?? soFar(scene.invariants, counts)
-  const back = `look back: ${toType(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${wrong ? ' --at broke' : ''}`)}`
-  const beside = `${verdict} · ${back}`
+  const shortStatus = `${describeActivity(counts, nowMs)}; left ${state ?? 'starting'}`
+  const fullStatus = [shortStatus, ...(state === null ? [] : leaderOrFacts(scene))].join(', ')
+  const broken = invariantsNotChecked(scene.invariants, judged).filter(({ holds }) => holds === false)
+  const hasViolation = broken.length > 0 || judged.some(({ verdict }) => verdict === 'invalid')
+  const verdict = verdictOf(judged, broken) ?? uncheckedVerdict(scene.invariants, counts)
+  const replayHint = `look back: ${commandHint(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${hasViolation ? ' --at broke' : ''}`)}`
+  const oneLine = `${verdict} · ${replayHint}`
   return [
-    fits(whole) ? whole : left,
-    ...(run === null ? [verdict] : fits(beside) ? [beside] : [verdict, back]),
-    ...(setup === null ? [] : [`the same again: ${toType(again === '' ? rerunLine(setup) : again)}${where}`]),
+    fits(fullStatus) ? fullStatus : shortStatus,
+    ...(run === null ? [verdict] : fits(oneLine) ? [oneLine] : [verdict, replayHint]),
+    ...(setup === null ? [] : [`the same again: ${commandHint(again === '' ? rerunLine(setup) : again)}${where}`]),
   ]
 }
 
@@ -72,63 +80,63 @@ function fits(line: string): boolean {
   return textWidth(line) <= COLUMNS
 }
 
-function happened(counts: Tally, nowMs: number): string {
+function describeActivity(counts: SessionCounts, nowMs: number): string {
   const commands = counts.ok + counts.fail + counts.unknown + counts.refused
   const parts = (['ok', 'fail', 'unknown', 'refused'] as const).filter((status) => counts[status] > 0)
-  // `3 unknown` reads as if the commands had been; those are among the refused.
+  // Print `unsure`, because `3 unknown` would read as three unknown commands, which count as refused.
   const split = parts.map((status) => `${counts[status]} ${status === 'unknown' ? 'unsure' : status}`).join(', ')
-  return `${plural(commands, 'command')}${split === '' ? '' : ` (${split})`} in ${minutes(nowMs - counts.startMs)}, ${plural(counts.faults, 'fault')}`
+  return `${plural(commands, 'command')}${split === '' ? '' : ` (${split})`} in ${formatMinutes(nowMs - counts.startMs)}, ${plural(counts.faults, 'fault')}`
 }
 
-/** Where a check has judged the whole, what was judged of a beginning says no more. */
-function unjudged(rules: readonly InvariantRow[], judged: readonly Judged[]): readonly InvariantRow[] {
-  const whole = judged.filter(({ since }) => since === 0).map(({ name }) => `${name} so far`)
-  return rules.filter(({ name }) => !whole.includes(name))
+/** Drops the online invariants that a check of the complete history has superseded. */
+function invariantsNotChecked(invariants: readonly InvariantRow[], judged: readonly VerdictCoverage[]): readonly InvariantRow[] {
+  const covered = judged.filter(({ since }) => since === 0).map(({ name }) => `${name} so far`)
+  return invariants.filter(({ name }) => !covered.includes(name))
 }
 
-/** What the checks said, unless a rule was seen to break in what they did not look at. Null: neither said anything. */
-function verdictOf(judged: readonly Judged[], broken: readonly InvariantRow[]): string | null {
-  const words = judged.map(({ name, verdict, expected }) => `${name} ${verdict}${expected === true ? ', as the lesson expects' : ''}`)
-  const since = Math.max(0, ...judged.map((one) => one.since))
+/** Returns the checkers' verdicts, or a violated invariant if no checker found a violation. Returns null if there is neither. */
+function verdictOf(judged: readonly VerdictCoverage[], broken: readonly InvariantRow[]): string | null {
+  const verdicts = judged.map(({ name, verdict, expected }) => `${name} ${verdict}${expected === true ? ', as the lesson expects' : ''}`)
+  const since = Math.max(0, ...judged.map((result) => result.since))
   const [first] = broken
   if (first !== undefined && judged.every(({ verdict }) => verdict !== 'invalid')) {
     const more = broken.length === 1 ? '' : ` (and ${plural(broken.length - 1, 'more rule')})`
     return ellipsize(`${first.name}: broken${more}, ${first.why}`, COLUMNS)
   }
   if (judged.length === 0) return null
-  if (since === 0) return `checked: ${words.join(', ')}`
+  if (since === 0) return `checked: ${verdicts.join(', ')}`
   const untilNs = Math.min(...judged.map(({ atNs }) => atNs))
-  return `checked until ${Math.round(untilNs / 1e9)} s: ${words.join(', ')}; ${plural(since, 'operation')} since`
+  return `checked until ${Math.round(untilNs / 1e9)} s: ${verdicts.join(', ')}; ${plural(since, 'operation')} since`
 }
 
-/** Without a check only the rules that were watched have said something, and they see a part; saying nothing would sound like a good verdict. */
-function soFar(rules: readonly InvariantRow[], { ok }: Tally): string {
+/** The verdict line when no check ran. Online invariants cover only part of the guarantees, and silence would look like a pass. */
+function uncheckedVerdict(invariants: readonly InvariantRow[], { ok }: SessionCounts): string {
   if (ok === 0) return 'not checked: nothing was asked of the store'
-  if (!rules.some(({ holds }) => holds === true)) return 'not checked'
+  if (!invariants.some(({ holds }) => holds === true)) return 'not checked'
   return 'no rule was broken; next time, type check for a full verdict'
 }
 
-function factWords({ facts, leader, term, led }: Scene): readonly string[] {
+function leaderOrFacts({ facts, leader, term, led }: Scene): readonly string[] {
   if (facts !== null) return facts.map(({ name, value }) => `${name} ${value}`)
   return [leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`, ...(term === null ? [] : [`${led.term} ${term}`])]
 }
 
-/** The command line that opens the same lab again, its seed included. */
-function rerunLine({ mode, nodes, seed, settings }: Setup): string {
-  const named = new Map([
+/** The command line that opens the same lab again, including its seed. */
+function rerunLine({ mode, nodes, seed, settings }: LabSetup): string {
+  const flags = new Map([
     ['mode', mode],
     ['nodes', String(nodes)],
     ['seed', seed],
   ])
-  for (const { name, value } of settings) named.set(name, value)
-  return ['splitbrain', ...[...named].map(([name, value]) => `--${name} ${value}`)].join(' ')
+  for (const { name, value } of settings) flags.set(name, value)
+  return ['splitbrain', ...[...flags].map(([name, value]) => `--${name} ${value}`)].join(' ')
 }
 
 function plural(count: number, word: string): string {
   return `${count} ${word}${count === 1 ? '' : 's'}`
 }
 
-function minutes(ms: number): string {
+function formatMinutes(ms: number): string {
   const seconds = Math.round(ms / 1000)
   return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
 }

@@ -1,4 +1,4 @@
-/** The lab on the real terminal: signals, history file, and a terminal that is restored on every way out. */
+/** Runs the interactive lab on a real terminal: handles signals and the history file, and restores the terminal on every exit path. */
 
 import { join } from 'node:path'
 import type { ReadStream, WriteStream } from 'node:tty'
@@ -6,109 +6,113 @@ import { printable } from '../lab/execute/text-width.ts'
 import { stateFolder } from '../lab/run/state-folder.ts'
 import { exitOfError } from '../report/outcome.ts'
 import type { Scene } from '../stream/scene.ts'
-import { fitCommands } from './command-lines.ts'
-import { appendHistory, readHistory } from './history-file.ts'
+import { wrapShellCommands } from './command-lines.ts'
+import { appendCommandHistory, readCommandHistory } from './history-file.ts'
 import type { LabPort } from './lab-port.ts'
-import { Look } from './look.ts'
+import { TerminalTheme } from './look.ts'
 import { OpeningLab } from './opening-lab.ts'
-import { summaryOf } from './prompt-summary.ts'
+import { exitSummaryOf } from './prompt-summary.ts'
 import { LabScreen } from './screen/lab-screen.ts'
-import { LiveSource } from './screen/live-source.ts'
+import { LiveSceneSource } from './screen/live-source.ts'
 import type { Guide } from './screen/types.ts'
 import { views } from './screen/views/index.ts'
 import { TtyTerminal } from './terminal.ts'
 
-export interface SessionOptions {
+export interface InteractiveSessionOptions {
   readonly input: ReadStream
   readonly output: WriteStream
   readonly env: Readonly<Record<string, string | undefined>>
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
-  /** What to show until the lab is open. */
+  /** The scene to show until the lab is open. */
   readonly starting: Scene
-  /** What stands beside the lab, if anything. */
+  /** Creates the lesson pane, if there is one. */
   readonly guide?: (lab: LabPort) => Guide
 }
 
-export interface SessionEnd {
+export interface InteractiveSessionEnd {
   readonly code: number
-  /** The lesson that somebody typed `play` for. */
+  /** The lesson to play next, if the user left with `play`. */
   readonly lesson: string | null
 }
 
-/** As a shell reports a signal: 128 and its number. */
-const signals = { SIGHUP: 129, SIGTERM: 143 } as const
+/** Shell convention: 128 plus the signal number. */
+const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGTERM: 143 } as const
 
-/**
- * Paints the screen, then opens the lab behind it; runs until the person leaves or the lab cannot be opened. The lab is
- * closed when it resolves.
- */
-export async function runSession(open: () => Promise<LabPort>, options: SessionOptions): Promise<SessionEnd> {
-  const look = new Look(options.env, options.output)
-  const terminal = new TtyTerminal(options.input, options.output, look)
+/** Paints the screen first and then opens the lab. Resolves, with the lab closed, when the user quits or the lab fails to open. */
+export async function runInteractiveSession(
+  open: () => Promise<LabPort>,
+  options: InteractiveSessionOptions,
+): Promise<InteractiveSessionEnd> {
+  const theme = new TerminalTheme(options.env, options.output)
+  const terminal = new TtyTerminal(options.input, options.output, theme)
   const historyFile = join(stateFolder(options.env), 'history')
-  const failed: unknown[] = []
+  const errors: unknown[] = []
   const fail = (error: unknown): void => {
-    failed.push(error)
+    errors.push(error)
     screen.leave(exitOfError(error))
   }
-  const lab = new OpeningLab(painted().then(open), options.starting, (error) => {
-    // A node that was just being born may hear the ctrl-c of whoever leaves.
+  const lab = new OpeningLab(afterFirstPaint().then(open), options.starting, (error) => {
+    // Ignore failures during shutdown: the user's ctrl-c may also have killed a node that was starting.
     if (!screen.leaving) fail(error)
   })
   const guide = options.guide?.(lab) ?? null
   const now = (): number => performance.now()
   const screen = new LabScreen(lab, terminal, {
-    source: new LiveSource(lab, now),
-    history: readHistory(historyFile),
+    source: new LiveSceneSource(lab, now),
+    history: readCommandHistory(historyFile),
     get style() {
-      return look.style
+      return theme.style
     },
     locals: options.locals,
     views,
     guide,
-    // With them comes the whole lab language, a tenth of what the first frame would wait for.
+    // Imported lazily, because these pull in the whole lab language and would delay the first frame by a tenth.
     lessons: {
-      whyNot: async (name) => (await import('../lab/play/lessons.ts')).whyNoLesson(name),
+      whyNot: async (name) => (await import('../lab/play/lessons.ts')).lessonLoadError(name),
       next: async () => (await import('../lab/play/learn.ts')).nextToLearn(options.env),
     },
-    remember: (line) => void appendHistory(historyFile, [line]),
+    remember: (line) => void appendCommandHistory(historyFile, [line]),
     failed: fail,
     now,
   })
-  const detach = onTheWayOut(screen, terminal, fail)
+  const detach = installTerminalExitHandlers(screen, terminal, fail)
   try {
     const code = await screen.run()
-    for (const error of failed) terminal.write(`splitbrain: ${printable(error instanceof Error ? error.message : String(error))}\n`)
-    if (screen.leftOpen)
+    for (const error of errors) terminal.write(`splitbrain: ${printable(error instanceof Error ? error.message : String(error))}\n`)
+    if (screen.wasOpenAtExit)
       terminal.write(
-        `${fitCommands([...summaryOf(lab, screen.tally, screen.lastScene), ...(guide?.summary() ?? [])].map(printable), terminal.size.columns).join('\n')}\n`,
+        `${wrapShellCommands([...exitSummaryOf(lab, screen.tally, screen.lastScene), ...(guide?.summary() ?? [])].map(printable), terminal.size.columns).join('\n')}\n`,
       )
     return { code, lesson: screen.lesson }
   } finally {
     terminal.stop()
-    await terminal.settle()
+    await terminal.drainInput()
     detach()
   }
 }
 
-/** After the first paint, which a timer of its own does: what follows keeps this thread busy for a while. */
-function painted(): Promise<void> {
+/** Yields to the timer that paints the first frame, because opening the lab blocks this thread for a while. */
+function afterFirstPaint(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, 1))
 }
 
-/** What signals do to whatever has the terminal. */
+/** The operations that signal handlers invoke on a screen. */
 export interface Interruptible {
   interrupt(): void
   resume(): void
   leave(code: number): void
 }
 
-/** Every way a process can end passes here, so that no shell is left without echo. Answers how to undo it. */
-export function onTheWayOut(screen: Interruptible, terminal: Pick<TtyTerminal, 'stop'>, fail: (error: unknown) => void): () => void {
+/** Handles signals, exit and uncaught errors, so that the shell is never left in raw mode. Returns a function that removes the handlers. */
+export function installTerminalExitHandlers(
+  screen: Interruptible,
+  terminal: Pick<TtyTerminal, 'stop'>,
+  fail: (error: unknown) => void,
+): () => void {
   const interrupt = (): void => screen.interrupt()
   const resume = (): void => screen.resume()
   const stop = (): void => terminal.stop()
-  const leave = Object.entries(signals).map(([signal, code]) => ({ signal, listener: (): void => screen.leave(code) }))
+  const leave = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => ({ signal, listener: (): void => screen.leave(code) }))
   process.on('SIGINT', interrupt).on('SIGCONT', resume).on('exit', stop).on('uncaughtException', fail).on('unhandledRejection', fail)
   for (const { signal, listener } of leave) process.on(signal, listener)
   return () => {

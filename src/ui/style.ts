@@ -1,8 +1,8 @@
-/** Rows as spans of styled text, so that cutting to the screen's width never cuts an escape sequence. */
+/** Styled text as rows of spans, so that truncating a row never cuts an escape sequence. */
 import { ellipsize, printable, textWidth } from '../lab/execute/text-width.ts'
 import { type PaletteName, palettes } from './palette.ts'
 
-/** `hue0` … `hue5`: things told apart, such as terms and nodes; none of them means good or bad. */
+/** A semantic text style. `hue0` to `hue5` only distinguish things such as terms and nodes, and imply neither good nor bad. */
 export type Tone =
   | 'plain'
   | 'dim'
@@ -12,7 +12,7 @@ export type Tone =
   | 'bad'
   | 'accent'
   | 'reverse'
-  /** On a ground of the tone's colour, for the one word that must be seen. */
+  /** Badges use the tone's colour as the background. */
   | 'good-badge'
   | 'warn-badge'
   | 'bad-badge'
@@ -34,20 +34,20 @@ export interface Span {
   readonly tone: Tone
 }
 
-export type Row = readonly Span[]
+export type StyledRow = readonly Span[]
 
 export interface Style {
   readonly colour: boolean
-  /** Bold, dim and reverse also without colours: on a screen grey words would otherwise look typed. */
+  /** Whether to use bold, dim and reverse even without colour. Otherwise a suggestion would look like typed text. */
   readonly weights?: boolean
-  /** Only ASCII signs: for the Linux console and fonts without the rest. */
+  /** Whether to use only ASCII glyphs, for the Linux console and limited fonts. */
   readonly ascii: boolean
-  /** The colours; for a dark ground if left out. */
+  /** Defaults to the dark palette. */
   readonly palette?: PaletteName
 }
 
 const { sixteen } = palettes
-const weights: Partial<Record<Tone, string>> = {
+const MONOCHROME_CODES: Partial<Record<Tone, string>> = {
   dim: sixteen.dim,
   bold: sixteen.bold,
   reverse: sixteen.reverse,
@@ -62,64 +62,68 @@ const weights: Partial<Record<Tone, string>> = {
   'hue5-badge': sixteen.reverse,
 }
 
-/** The same signs in a pipe or a file, where an escape sequence would be text. */
+/** Returns the style for pipes and files: the same glyphs, but no escape sequences. */
 export function withoutEscapes({ ascii }: Style): Style {
   return { colour: false, ascii }
 }
 
-/** Every row of every screen is made here, so no view can send a user's control character to the terminal. */
+/** Creates a span with control characters escaped, so that user data cannot inject escape sequences into the terminal. */
 export function span(text: string, tone: Tone = 'plain'): Span {
   return { text: printable(text), tone }
 }
 
-export function rowWidth(row: Row): number {
-  return row.reduce((sum, one) => sum + textWidth(one.text), 0)
+export function rowWidth(row: StyledRow): number {
+  return row.reduce((sum, part) => sum + textWidth(part.text), 0)
 }
 
-/** The row cut to `cells`, the cut shown by an ellipsis. */
-export function fitRow(row: Row, cells: number): Row {
+/** Truncates the row to `cells`, ending it with an ellipsis. */
+export function fitRow(row: StyledRow, cells: number): StyledRow {
   if (rowWidth(row) <= cells) return row
   const fitted: Span[] = []
   let left = cells
-  for (const one of row) {
-    const width = textWidth(one.text)
+  for (const part of row) {
+    const width = textWidth(part.text)
     if (width < left) {
-      fitted.push(one)
+      fitted.push(part)
       left -= width
       continue
     }
-    // The ellipsis belongs at the end of what is cut, so the span that reaches the edge loses its last cell even when it fits exactly.
-    fitted.push({ ...one, text: ellipsize(`${one.text} `, left) })
+    // The appended space forces an ellipsis even if this span fits exactly, because later spans are dropped.
+    fitted.push({ ...part, text: ellipsize(`${part.text} `, left) })
     break
   }
   return fitted
 }
 
-export function renderRow(row: Row, style: Style): string {
-  return row.map((one) => paint(one, style)).join('')
+export function renderRow(row: StyledRow, style: Style): string {
+  return row.map((part) => renderSpan(part, style)).join('')
 }
 
-/** Signs that any text may hold, a cut's ellipsis first of all, and their twins on an ASCII screen: each as wide. */
-const TWINS: Readonly<Record<string, string>> = { '…': '~', '–': '-', '·': '-', '×': 'x', '±': '~' }
+/** Same-width ASCII replacements for characters that can occur in any text. */
+const ASCII_FALLBACKS: Readonly<Record<string, string>> = { '…': '~', '–': '-', '·': '-', '×': 'x', '±': '~' }
 
-export function drawable(text: string, { ascii }: Style): string {
-  return ascii ? text.replace(/[…–·×±]/g, (sign) => TWINS[sign] ?? sign) : text
+export function toDisplayable(text: string, { ascii }: Style): string {
+  return ascii ? text.replace(/[…–·×±]/g, (sign) => ASCII_FALLBACKS[sign] ?? sign) : text
 }
 
-function paint(one: Span, style: Style): string {
-  const code = style.colour ? palettes[style.palette ?? 'dark'][one.tone] : style.weights === true ? (weights[one.tone] ?? '') : ''
-  const text = drawable(one.text, style)
+function renderSpan(part: Span, style: Style): string {
+  const code = style.colour
+    ? palettes[style.palette ?? 'dark'][part.tone]
+    : style.weights === true
+      ? (MONOCHROME_CODES[part.tone] ?? '')
+      : ''
+  const text = toDisplayable(part.text, style)
   return code !== '' && text !== '' ? `\x1b[${code}m${text}\x1b[0m` : text
 }
 
-/** `row` with blanks behind it up to `cells`. */
-function padRow(row: Row, cells: number): Row {
+/** Pads the row with spaces, or truncates it, to exactly `cells`. */
+function padRow(row: StyledRow, cells: number): StyledRow {
   const room = cells - rowWidth(row)
   return room <= 0 ? fitRow(row, cells) : [...row, span(' '.repeat(room))]
 }
 
-/** `left` and `right` at the two ends of `cells`; what is left gives way. */
-export function spread(left: Row, right: Row, cells: number): Row {
+/** Aligns `left` and `right` to the two ends of a row, truncating `left` if needed. */
+export function justifyRow(left: StyledRow, right: StyledRow, cells: number): StyledRow {
   const tail = fitRow(right, cells)
   const room = cells - rowWidth(tail)
   return room < 4 ? fitRow(left, cells) : [...padRow(fitRow(left, room - 1), room), ...tail]

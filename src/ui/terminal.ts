@@ -1,9 +1,12 @@
-/** A terminal as the screen needs it, and the real one. Whoever starts it must stop it: raw mode and the other screen outlive the process otherwise. */
+/**
+ * The terminal interface and its TTY implementation. Every `start` needs a `stop`, or raw mode and the alternate screen outlive the
+ * process.
+ */
 import type { ReadStream, WriteStream } from 'node:tty'
-import { GroundQuestion, type Late } from './ground-question.ts'
-import type { Look } from './look.ts'
+import { BackgroundQuery, type PendingReply } from './ground-question.ts'
+import type { TerminalTheme } from './look.ts'
 
-export interface Size {
+export interface TerminalSize {
   readonly columns: number
   readonly rows: number
 }
@@ -11,50 +14,50 @@ export interface Size {
 export interface TerminalHandlers {
   input(bytes: Uint8Array): void
   resize(): void
-  /** The other side is gone. */
+  /** Called when the terminal has disconnected. */
   end(): void
 }
 
 export interface Terminal {
-  readonly size: Size
-  /** What was written before has left; on a slow line that takes a while. */
+  readonly size: TerminalSize
+  /** Whether all earlier output has been flushed, which takes a while on a slow connection. */
   readonly ready: boolean
   write(text: string): void
-  /** Takes keyboard and screen: what the shell wrote stays behind it. */
+  /** Enters raw mode and switches to the alternate screen. */
   start(handlers: TerminalHandlers): void
-  /** Back to how the shell had it. Harmless when it is not started. `lent`: the shell wants the keyboard at once. */
-  stop(lent?: boolean): void
-  /** Stops this process as the shell's ctrl-z does; `resumed` runs when it continues, or soon if it cannot be stopped. */
+  /** Restores the terminal; idempotent. With `isSuspending`, releases the input at once instead of awaiting an outstanding reply. */
+  stop(isSuspending?: boolean): void
+  /** Suspends the process like ctrl-z. `resumed` runs when it continues, or shortly afterwards if it cannot be stopped. */
   suspend(resumed: () => void): void
 }
 
-/** A signal to oneself stops the process before it returns to its loop; this is far more. */
-const STOPPING_MS = 20
+/** Ample time for SIGTSTP to take effect: a signal sent to oneself arrives before the next event-loop turn. */
+const STOP_DELAY_MS = 20
 
 const PASTE_ON = '\x1b[?2004h'
 const PASTE_OFF = '\x1b[?2004l'
 const CURSOR_ON = '\x1b[?25h'
 const SYNC_OFF = '\x1b[?2026l'
-/** The other screen; and rows that are too wide are cut rather than broken. */
-const SCREEN_ON = '\x1b[?1049h\x1b[?7l'
-const SCREEN_OFF = '\x1b[?7h\x1b[?1049l'
+/** Switches to the alternate screen and disables line wrapping. */
+const ALT_SCREEN_ON = '\x1b[?1049h\x1b[?7l'
+const ALT_SCREEN_OFF = '\x1b[?7h\x1b[?1049l'
 
 export class TtyTerminal implements Terminal {
   readonly #input: ReadStream
   readonly #output: WriteStream
-  readonly #ground: GroundQuestion | null
+  readonly #backgroundQuery: BackgroundQuery | null
   #detach: (() => void) | null = null
-  #late: Late | null = null
+  #pendingReply: PendingReply | null = null
 
-  /** `look` hears what colour the ground has, if it wants to know. */
-  constructor(input: ReadStream, output: WriteStream, look: Look | null = null) {
+  /** `theme` receives the terminal's background colour, if it needs it. */
+  constructor(input: ReadStream, output: WriteStream, theme: TerminalTheme | null = null) {
     this.#input = input
     this.#output = output
-    this.#ground = look === null ? null : new GroundQuestion(look)
+    this.#backgroundQuery = theme === null ? null : new BackgroundQuery(theme)
   }
 
-  /** A terminal that does not know its size says 0. */
-  get size(): Size {
+  /** Falls back to 80 × 24 if the terminal reports a size of 0. */
+  get size(): TerminalSize {
     return { columns: this.#output.columns || 80, rows: this.#output.rows || 24 }
   }
 
@@ -68,11 +71,11 @@ export class TtyTerminal implements Terminal {
 
   start(handlers: TerminalHandlers): void {
     if (this.#detach !== null) return
-    this.#late?.end()
-    this.#late = null
+    this.#pendingReply?.cancel()
+    this.#pendingReply = null
     const input = (bytes: Uint8Array): void => {
-      const { keys, changed } = this.#ground?.take(bytes) ?? { keys: bytes, changed: false }
-      // Everything is drawn anew, in the colours for it.
+      const { keys, changed } = this.#backgroundQuery?.filterInput(bytes) ?? { keys: bytes, changed: false }
+      // The palette has changed, so trigger a full repaint.
       if (changed) handlers.resize()
       if (keys.length > 0) handlers.input(keys)
     }
@@ -82,48 +85,48 @@ export class TtyTerminal implements Terminal {
     this.#output.on('resize', resize).on('error', end)
     this.#input.setRawMode(true)
     this.#input.resume()
-    this.write(SCREEN_ON + PASTE_ON)
-    this.#ground?.ask((text) => this.write(text))
+    this.write(ALT_SCREEN_ON + PASTE_ON)
+    this.#backgroundQuery?.send((text) => this.write(text))
     this.#detach = () => {
       this.#input.off('data', input).off('end', end).off('error', end)
-      // The output keeps its error listener: a write that fails after we let go must not become an uncaught exception.
+      // Keep the output's error listener, so that a late write failure does not become an uncaught exception.
       this.#output.off('resize', resize)
     }
   }
 
-  stop(lent = false): void {
+  stop(isSuspending = false): void {
     if (this.#detach === null) return
     this.#detach()
     this.#detach = null
-    this.write(SYNC_OFF + PASTE_OFF + SCREEN_OFF + CURSOR_ON)
-    this.#late = lent ? null : (this.#ground?.late(this.#input, () => this.#letGo()) ?? null)
-    if (this.#late === null) this.#letGo()
+    this.write(SYNC_OFF + PASTE_OFF + ALT_SCREEN_OFF + CURSOR_ON)
+    this.#pendingReply = isSuspending ? null : (this.#backgroundQuery?.drainReply(this.#input, () => this.#releaseInput()) ?? null)
+    if (this.#pendingReply === null) this.#releaseInput()
   }
 
-  /** After `stop`, of a terminal that is left for good: a question that was asked a moment ago must not be answered to the shell. A second at most. */
-  async settle(): Promise<void> {
-    await this.#late?.over
+  /** Call after the final `stop`. Waits up to a second for the background-colour reply, so that it does not reach the shell. */
+  async drainInput(): Promise<void> {
+    await this.#pendingReply?.done
   }
 
-  #letGo(): void {
+  #releaseInput(): void {
     try {
       this.#input.setRawMode(false)
     } catch {
-      // The terminal has gone; there is nothing to restore.
+      // The terminal has disconnected, so there is nothing to restore.
     }
     this.#input.pause()
   }
 
   suspend(resumed: () => void): void {
-    // Not before the shell's own screen is back.
-    this.#output.write('', () => stopProcess(resumed))
+    // Flush first, so that the shell's screen is restored before the process stops.
+    this.#output.write('', () => suspendProcessGroup(resumed))
   }
 }
 
-/** What ctrl-z does where the terminal is in raw mode. */
-export function stopProcess(resumed: () => void): void {
-  // To the whole foreground group, as the terminal itself would: behind npm or npx a shell waits for all of them to stop.
+/** Emulates ctrl-z, which sends no signal in raw mode. */
+export function suspendProcessGroup(resumed: () => void): void {
+  // Signal the whole process group, as the terminal would: under npm or npx the shell waits for all of them to stop.
   process.kill(0, 'SIGTSTP')
-  // Runs when this process continues, and at once where no shell could ever continue it and the system therefore did not stop it.
-  setTimeout(resumed, STOPPING_MS)
+  // The timer fires after the process continues, or at once if the OS ignored the signal (an orphaned process group).
+  setTimeout(resumed, STOP_DELAY_MS)
 }

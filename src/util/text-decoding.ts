@@ -1,26 +1,26 @@
 /**
- * The one decoder for text that users bring: labs, solutions, histories, marks and job inputs. It reads UTF-8 and UTF-16, with or without a
- * byte-order mark, and gzip as a stream. The mark is no part of the text; line ends stay as they are. Everything else throws BadText.
+ * Decodes all text that users supply: labs, submissions, histories, marks and job inputs. Reads UTF-8 and UTF-16, with or without a
+ * byte-order mark, and gzip as a stream. Strips the mark and preserves line ends. Anything else throws TextDecodingError.
  *
  * - a whole file: `decodeText`
  * - a stream from its first byte: `decodeStream`
- * - a byte range of a large file: `detectFormat` on its head, `textFormat` to refuse what is no text, then a `ChunkDecoder` for the range
+ * - a byte range of a large file: `detectFormat` and `requireTextFormat` on its head, then a `ChunkDecoder` for the range
  */
 import { isUtf8 } from 'node:buffer'
 import { pipeline, Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { detectFormat, type Format, HEAD_BYTES, type UnicodeEncoding } from './text-format.ts'
+import { detectFormat, type FileFormat, HEAD_BYTES, type UnicodeEncoding } from './text-format.ts'
 import { fromWindows1252, toWindows1252 } from './windows-1252.ts'
 
-export { detectFormat, type Format, HEAD_BYTES, type UnicodeEncoding }
+export { detectFormat, type FileFormat, HEAD_BYTES, type UnicodeEncoding }
 
 export type Encoding = UnicodeEncoding | 'windows-1252'
 
 /**
- * What to do with bytes that are not valid UTF-8. They do not say which one-byte encoding they are in (F8 is ø in Norway and ř in Czechia), so the
- * fallback suits prose only, never names or data.
+ * How to handle invalid UTF-8. Such bytes do not identify their one-byte encoding (F8 is ø in Norway and ř in Czechia), so the fallback
+ * suits prose only, never names or data.
  */
-export type NotUtf8 = 'refuse' | 'windows-1252'
+export type InvalidUtf8Policy = 'refuse' | 'windows-1252'
 
 export interface DecodedText {
   readonly text: string
@@ -30,38 +30,39 @@ export interface DecodedText {
 
 export const SAVE_AS_UTF8 = 'save the file as UTF-8 (in most editors: Save as, Encoding), or convert it: iconv -f WINDOWS-1252 -t UTF-8'
 
-export class BadText extends Error {
+export class TextDecodingError extends Error {
   override readonly name = 'BadText'
-  readonly kind: 'encoding' | Exclude<Format['kind'], 'text'>
-  /** From 1; 0 if the whole file is meant. */
+  readonly kind: 'encoding' | Exclude<FileFormat['kind'], 'text'>
+  /** The line number, from 1; 0 if the error concerns the whole file. */
   readonly line: number
-  /** What is wrong and what to do, without the place. */
+  /** The problem and its remedy, without the location. */
   readonly why: string
 
-  constructor(kind: BadText['kind'], line: number, why: string) {
+  constructor(kind: TextDecodingError['kind'], line: number, why: string) {
     super(line === 0 ? why : `line ${line}: ${why}`)
     this.kind = kind
     this.line = line
     this.why = why
   }
 
-  /** The message with its place: `marks.csv:3: not UTF-8, …`. */
+  /** Returns the message with its location: `marks.csv:3: not UTF-8, …`. */
   in(file: string): string {
     return `${file}${this.line === 0 ? '' : `:${this.line}`}: ${this.why}`
   }
 }
 
-/** Passes a text format through, and throws BadText for any other. */
-export function textFormat(format: Format): Extract<Format, { kind: 'text' }> {
+/** Returns a text format unchanged, and throws TextDecodingError for any other. */
+export function requireTextFormat(format: FileFormat): Extract<FileFormat, { kind: 'text' }> {
   if (format.kind === 'text') return format
-  if (format.kind === 'gzip') throw new BadText('gzip', 0, 'is compressed: unpack it first (gunzip)')
-  if (format.kind === 'utf-32') throw new BadText('utf-32', 0, 'is UTF-32: save the file as UTF-8, or convert it: iconv -f UTF-32 -t UTF-8')
-  throw new BadText('binary', 0, `is ${format.name ?? 'binary data'}, not plain text: unpack it, or save it as text in UTF-8`)
+  if (format.kind === 'gzip') throw new TextDecodingError('gzip', 0, 'is compressed: unpack it first (gunzip)')
+  if (format.kind === 'utf-32')
+    throw new TextDecodingError('utf-32', 0, 'is UTF-32: save the file as UTF-8, or convert it: iconv -f UTF-32 -t UTF-8')
+  throw new TextDecodingError('binary', 0, `is ${format.name ?? 'binary data'}, not plain text: unpack it, or save it as text in UTF-8`)
 }
 
-/** Decodes a whole file. Throws BadText, also for gzip: files that are read whole are small, and some are written back. */
-export function decodeText(bytes: Uint8Array, notUtf8: NotUtf8): DecodedText {
-  const { encoding, bomBytes } = textFormat(detectFormat(bytes))
+/** Decodes a whole file. Throws TextDecodingError, also for gzip: files that are read whole are small, and some are written back. */
+export function decodeText(bytes: Uint8Array, notUtf8: InvalidUtf8Policy): DecodedText {
+  const { encoding, bomBytes } = requireTextFormat(detectFormat(bytes))
   const body = asBuffer(bytes).subarray(bomBytes)
   const bom = bomBytes > 0
   if (notUtf8 === 'windows-1252' && encoding === 'utf-8' && !isUtf8(body)) return { text: fromWindows1252(body), encoding: notUtf8, bom }
@@ -69,12 +70,12 @@ export function decodeText(bytes: Uint8Array, notUtf8: NotUtf8): DecodedText {
   return { text: decoder.write(body) + decoder.end(), encoding, bom }
 }
 
-/** The text with U+FEFF in front if the file has a byte-order mark, for callers to whom the mark means something. */
+/** Returns the text with a leading U+FEFF if the file had a byte-order mark. */
 export function withBom({ text, bom }: DecodedText): string {
   return bom ? `\ufeff${text}` : text
 }
 
-/** The inverse of `decodeText`. Null if the encoding lacks a character of the text. */
+/** The inverse of `decodeText`. Returns null if the encoding lacks a character of the text. */
 export function encodeText({ text, encoding, bom }: DecodedText): Buffer | null {
   const mark = bom ? '\ufeff' : ''
   if (encoding === 'utf-8') return Buffer.from(mark + text)
@@ -85,11 +86,11 @@ export function encodeText({ text, encoding, bom }: DecodedText): Buffer | null 
 }
 
 export interface StreamOptions {
-  /** For a file whose writer may have been killed: a character that is cut off at the end becomes U+FFFD, not an error. */
+  /** Whether the writer may have been killed. A truncated last character then becomes U+FFFD instead of an error. */
   readonly mayBeTruncated?: boolean
 }
 
-/** Decodes a stream, and unpacks it if it is gzip. Rejects with BadText, or with the error of the source. */
+/** Decodes a stream, and decompresses it if it is gzip. Rejects with TextDecodingError, or with the error of the source. */
 export async function* decodeStream(source: AsyncIterable<Uint8Array | string>, options: StreamOptions = {}): AsyncGenerator<string, void> {
   let chunks = withWholeHead(source)
   try {
@@ -98,7 +99,7 @@ export async function* decodeStream(source: AsyncIterable<Uint8Array | string>, 
       chunks = withWholeHead(gunzip(head, chunks))
       head = (await chunks.next()).value ?? Buffer.alloc(0)
     }
-    const { encoding, bomBytes } = textFormat(detectFormat(head))
+    const { encoding, bomBytes } = requireTextFormat(detectFormat(head))
     const decoder = new ChunkDecoder(encoding, options)
     yield decoder.write(head.subarray(bomBytes))
     for await (const chunk of chunks) yield decoder.write(chunk)
@@ -108,7 +109,7 @@ export async function* decodeStream(source: AsyncIterable<Uint8Array | string>, 
   }
 }
 
-/** The same bytes, with a first chunk of at least HEAD_BYTES unless the stream is shorter. */
+/** Yields the same bytes, with a first chunk of at least HEAD_BYTES unless the stream is shorter. */
 async function* withWholeHead(source: AsyncIterable<Uint8Array | string>): AsyncGenerator<Buffer, void> {
   let head: Buffer | null = Buffer.alloc(0)
   for await (const piece of source) {
@@ -134,7 +135,7 @@ async function* gunzip(head: Buffer, rest: AsyncGenerator<Buffer, void>): AsyncG
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException
     if (code?.startsWith('Z_') !== true) throw cause
-    throw new BadText('gzip', 0, `is a damaged or incomplete gzip file (${message}): copy or pack it again`)
+    throw new TextDecodingError('gzip', 0, `is a damaged or incomplete gzip file (${message}): copy or pack it again`)
   }
 }
 
@@ -155,7 +156,7 @@ export class ChunkDecoder {
   write(chunk: Uint8Array): string {
     const bytes = this.#pending.length === 0 ? asBuffer(chunk) : Buffer.concat([this.#pending, chunk])
     const whole = bytes.length - (this.#encoding === 'utf-8' ? incompleteUtf8(bytes) : incompleteUtf16(bytes, this.#encoding))
-    // A copy, since the caller may fill its buffer again.
+    // Copy the bytes, since the caller may reuse its buffer.
     this.#pending = Buffer.from(bytes.subarray(whole))
     const text = this.#encoding === 'utf-8' ? this.#utf8(bytes.subarray(0, whole)) : this.#utf16(bytes.subarray(0, whole))
     this.#countLines(text)
@@ -171,9 +172,9 @@ export class ChunkDecoder {
   #utf8(bytes: Buffer): string {
     const text = bytes.toString('utf8')
     if (isUtf8(bytes)) return text
-    // Invalid bytes were replaced, so the first difference after encoding again is at the first of them.
-    const again = Buffer.from(text)
-    const valid = bytes.findIndex((byte, at) => byte !== again[at])
+    // Invalid bytes were replaced, so re-encoding first differs at the first invalid byte.
+    const reencoded = Buffer.from(text)
+    const valid = bytes.findIndex((byte, at) => byte !== reencoded[at])
     throw this.#invalidAfter(bytes.toString('utf8', 0, valid === -1 ? bytes.length : valid))
   }
 
@@ -184,13 +185,13 @@ export class ChunkDecoder {
     throw this.#invalidAfter(text.slice(0, unpaired))
   }
 
-  #invalidAfter(valid: string): BadText {
+  #invalidAfter(valid: string): TextDecodingError {
     this.#countLines(valid)
     const why =
       this.#encoding === 'utf-8'
         ? `not UTF-8, so its letters cannot be told apart: ${SAVE_AS_UTF8}`
         : 'not valid UTF-16: save the file as UTF-8'
-    return new BadText('encoding', this.#line, why)
+    return new TextDecodingError('encoding', this.#line, why)
   }
 
   /** LF, CRLF and CR each end a line. */
@@ -204,7 +205,7 @@ export class ChunkDecoder {
   }
 }
 
-/** How many bytes at the end begin a character that is not complete. A character has at most four. */
+/** Returns the number of trailing bytes that form an incomplete UTF-8 character. */
 function incompleteUtf8(bytes: Buffer): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back++) {
     const byte = bytes[bytes.length - back] ?? 0
@@ -216,7 +217,7 @@ function incompleteUtf8(bytes: Buffer): number {
   return 0
 }
 
-/** The same for UTF-16: an odd byte, and a high surrogate before it. */
+/** Returns the number of trailing bytes that form an incomplete UTF-16 character: an odd byte, and a high surrogate before it. */
 function incompleteUtf16(bytes: Buffer, encoding: UnicodeEncoding): number {
   const odd = bytes.length % 2
   const highByte = bytes[bytes.length - odd - (encoding === 'utf-16le' ? 1 : 2)] ?? 0

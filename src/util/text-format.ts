@@ -1,9 +1,9 @@
-/** Tells from the first bytes of a file whether it is text, and in which encoding. `text-decoding.ts` decodes it. */
+/** Detects from a file's first bytes whether it is text, and in which encoding. */
 import { isUtf8 } from 'node:buffer'
 
 export type UnicodeEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-export type Format =
+export type FileFormat =
   /** `bomBytes`: the length of the byte-order mark, 0 without one. */
   | { readonly kind: 'text'; readonly encoding: UnicodeEncoding; readonly bomBytes: number }
   | { readonly kind: 'gzip' }
@@ -30,23 +30,23 @@ const SIGNATURES: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** `bytes`: the first HEAD_BYTES of the file, or all of a shorter one. Text in a one-byte encoding counts as UTF-8 here, and fails in decoding. */
-export function detectFormat(bytes: Uint8Array): Format {
+export function detectFormat(bytes: Uint8Array): FileFormat {
   const head = Buffer.from(bytes.subarray(0, HEAD_BYTES))
-  const signs = head.toString('latin1')
-  if (signs.startsWith('\x1f\x8b')) return { kind: 'gzip' }
-  if (signs.startsWith('\xff\xfe\0\0') || signs.startsWith('\0\0\xfe\xff')) return { kind: 'utf-32' }
-  if (signs.startsWith('\xef\xbb\xbf')) return { kind: 'text', encoding: 'utf-8', bomBytes: 3 }
-  if (signs.startsWith('\xff\xfe')) return { kind: 'text', encoding: 'utf-16le', bomBytes: 2 }
-  if (signs.startsWith('\xfe\xff')) return { kind: 'text', encoding: 'utf-16be', bomBytes: 2 }
-  const name = SIGNATURES.find(([signature]) => signature.test(signs))?.[1]
+  const latin1 = head.toString('latin1')
+  if (latin1.startsWith('\x1f\x8b')) return { kind: 'gzip' }
+  if (latin1.startsWith('\xff\xfe\0\0') || latin1.startsWith('\0\0\xfe\xff')) return { kind: 'utf-32' }
+  if (latin1.startsWith('\xef\xbb\xbf')) return { kind: 'text', encoding: 'utf-8', bomBytes: 3 }
+  if (latin1.startsWith('\xff\xfe')) return { kind: 'text', encoding: 'utf-16le', bomBytes: 2 }
+  if (latin1.startsWith('\xfe\xff')) return { kind: 'text', encoding: 'utf-16be', bomBytes: 2 }
+  const name = SIGNATURES.find(([signature]) => signature.test(latin1))?.[1]
   if (name !== undefined) return { kind: 'binary', name }
   if (!head.includes(0)) return { kind: 'text', encoding: 'utf-8', bomBytes: 0 }
   if (isUtf32(head)) return { kind: 'utf-32' }
-  const wide = utf16Of(head)
+  const wide = detectUtf16(head)
   if (wide !== null) return { kind: 'text', encoding: wide, bomBytes: 0 }
   // A power cut can leave zeros at the end of a log. They do not make it binary.
-  const written = signs.slice(0, head.findLastIndex((byte) => byte !== 0) + 1)
-  return written !== '' && isPlausible(written) ? { kind: 'text', encoding: 'utf-8', bomBytes: 0 } : { kind: 'binary', name: null }
+  const written = latin1.slice(0, head.findLastIndex((byte) => byte !== 0) + 1)
+  return written !== '' && looksLikeText(written) ? { kind: 'text', encoding: 'utf-8', bomBytes: 0 } : { kind: 'binary', name: null }
 }
 
 function isUtf32(head: Buffer): boolean {
@@ -61,21 +61,21 @@ function isUtf32(head: Buffer): boolean {
  * UTF-16 without a byte-order mark shows in its ASCII characters, each a byte beside a zero. In a Latin script they are a large share. In other
  * scripts they may be only the blanks and line ends; then the bytes must also be implausible as UTF-8 with a stray zero.
  */
-function utf16Of(head: Buffer): UnicodeEncoding | null {
-  // A longer head of odd length may be the start of a stream, or a file that was cut off.
+function detectUtf16(head: Buffer): UnicodeEncoding | null {
+  // An odd length is acceptable in a longer head, which may be the start of a stream or a truncated file.
   if (head.length % 2 === 1 && head.length < 8) return null
   const even = head.subarray(0, head.length & ~1)
   const [little, big] = [even.toString('utf16le'), Buffer.from(even).swap16().toString('utf16le')]
   const ascii = (text: string): number => count(text, /[\t\n\r -~]/g)
   const [encoding, text] = ascii(little) >= ascii(big) ? (['utf-16le', little] as const) : (['utf-16be', big] as const)
   // The head may end inside a surrogate pair.
-  if (!isPlausible(text) || /\p{Surrogate}/u.test(text.replace(/[\ud800-\udbff]$/, ''))) return null
+  if (!looksLikeText(text) || /\p{Surrogate}/u.test(text.replace(/[\ud800-\udbff]$/, ''))) return null
   if (ascii(text) * 3 > text.length) return encoding
   const asUtf8 = head.subarray(0, head.lastIndexOf(0))
-  return /[\t\n ]/.test(text) && !(isUtf8(asUtf8) && isPlausible(asUtf8.toString())) ? encoding : null
+  return /[\t\n ]/.test(text) && !(isUtf8(asUtf8) && looksLikeText(asUtf8.toString())) ? encoding : null
 }
 
-function isPlausible(text: string): boolean {
+function looksLikeText(text: string): boolean {
   return count(text, CONTROLS) <= text.length * MAX_CONTROL_SHARE
 }
 

@@ -7,10 +7,10 @@ export function fromWindows1252(bytes: Buffer): string {
   return bytes.toString('latin1').replace(/[\x80-\x9f]/g, (control) => HIGH.charAt(control.charCodeAt(0) - 0x80))
 }
 
-/** Null if the text has a character that Windows-1252 lacks. */
+/** Returns null if the text has a character that Windows-1252 lacks. */
 export function toWindows1252(text: string): Buffer | null {
-  const latin1 = text.replace(/[^\0-\x7f\xa0-\xff]/g, (sign) =>
-    HIGH.includes(sign) ? String.fromCharCode(0x80 + HIGH.indexOf(sign)) : '\uffff',
+  const latin1 = text.replace(/[^\0-\x7f\xa0-\xff]/g, (char) =>
+    HIGH.includes(char) ? String.fromCharCode(0x80 + HIGH.indexOf(char)) : '\uffff',
   )
   return latin1.includes('\uffff') ? null : Buffer.from(latin1, 'latin1')
 }

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { DYNAMO_PUT, FrameBox, readFrames } from '../../src/bench/bare-protocol.ts'
-import { MAX_DATAGRAM } from '../../src/node/envelope.ts'
+import { DYNAMO_PUT, FrameBatcher, readFrames } from '../../src/bench/bare-protocol.ts'
+import { MAX_DATAGRAM_BYTES } from '../../src/node/envelope.ts'
 
 it('a datagram of the bare store is no larger than one of a real node, and every frame arrives', async () => {
   const datagrams: Buffer[] = []
   const ids = Array.from({ length: 200 }, (_, id) => id)
   await new Promise<void>((resolve) => {
-    const box = new FrameBox(DYNAMO_PUT, (bytes) => {
+    const box = new FrameBatcher(DYNAMO_PUT, (bytes) => {
       datagrams.push(Buffer.from(bytes))
       resolve()
     })
@@ -15,5 +15,5 @@ it('a datagram of the bare store is no larger than one of a real node, and every
   const heard: number[] = []
   for (const bytes of datagrams) readFrames(bytes, (_kind, id) => heard.push(id))
   expect(heard).toEqual(ids)
-  expect(Math.max(...datagrams.map(({ length }) => length))).toBeLessThanOrEqual(MAX_DATAGRAM)
+  expect(Math.max(...datagrams.map(({ length }) => length))).toBeLessThanOrEqual(MAX_DATAGRAM_BYTES)
 })

@@ -27,7 +27,7 @@ describe('the frame reader', () => {
     ]) {
       nowMs += 1000
       sink.write(rows.join('\n'))
-      sink.place({ row: 2, column: 2 })
+      sink.setCursor({ row: 2, column: 2 })
       sink.flush()
     }
     sink.close()

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2'
 import { afterEach, expect, it } from 'vitest'
-import { PATHS, request } from '../../src/bench/etcd-protocol.ts'
+import { ETCD_METHOD_PATHS, encodeEtcdRequest } from '../../src/bench/etcd-protocol.ts'
 import { GrpcConnection, methodHeaders } from '../../src/bench/grpc-connection.ts'
 
 const closers: (() => void)[] = []
@@ -30,7 +30,7 @@ async function served(answer: (stream: ServerHttp2Stream, heard: Heard) => void)
   return connection
 }
 
-const put = methodHeaders(PATHS.put, 'localhost')
+const put = methodHeaders(ETCD_METHOD_PATHS.put, 'localhost')
 
 it('a call arrives with its method and message, and an answer with a message is ok, one call after the other', async () => {
   const heard: Heard[] = []
@@ -42,7 +42,7 @@ it('a call arrives with its method and message, and an answer with a message is 
     stream.write(Buffer.from([0, 0]))
     stream.end(Buffer.alloc(30_000))
   })
-  for (const value of ['Oslo', 'Rome', 'Bern']) expect(await connection.call(put, request('city', value))).toBe(true)
+  for (const value of ['Oslo', 'Rome', 'Bern']) expect(await connection.call(put, encodeEtcdRequest('city', value))).toBe(true)
   expect(heard.map(({ headers }) => [headers[':method'], headers[':path'], headers['content-type'], headers.te])).toEqual(
     Array.from({ length: 3 }, () => ['POST', '/etcdserverpb.KV/Put', 'application/grpc', 'trailers']),
   )
@@ -56,12 +56,12 @@ it('an error without a message is not ok, and neither is a stream that the serve
     if (calls++ === 0) stream.respond({ ':status': 200, 'content-type': 'application/grpc', 'grpc-status': '14' }, { endStream: true })
     else stream.close(8)
   })
-  expect(await connection.call(put, request('city', 'Oslo'))).toBe(false)
-  expect(await connection.call(put, request('city', 'Oslo'))).toBe(false)
+  expect(await connection.call(put, encodeEtcdRequest('city', 'Oslo'))).toBe(false)
+  expect(await connection.call(put, encodeEtcdRequest('city', 'Oslo'))).toBe(false)
 })
 
 it('a call whose connection ends is rejected, and so is every later one', async () => {
   const connection = await served((stream) => stream.session?.destroy())
-  await expect(connection.call(put, request('city', 'Oslo'))).rejects.toThrow()
-  await expect(connection.call(put, request('city', 'Oslo'))).rejects.toThrow()
+  await expect(connection.call(put, encodeEtcdRequest('city', 'Oslo'))).rejects.toThrow()
+  await expect(connection.call(put, encodeEtcdRequest('city', 'Oslo'))).rejects.toThrow()
 })

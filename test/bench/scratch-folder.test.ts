@@ -1,11 +1,11 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { scratchFolder } from '../../src/bench/scratch-folder.ts'
+import { createScratchFolder } from '../../src/bench/scratch-folder.ts'
 
 test('what a bench wrote goes with the process, if nobody removed it before', () => {
   const before = process.listeners('exit')
-  const folder = scratchFolder()
+  const folder = createScratchFolder()
   writeFileSync(join(folder.path, 'data'), 'x')
   for (const listener of process.listeners('exit').filter((one) => !before.includes(one))) listener(130)
   expect(existsSync(folder.path)).toBe(false)

@@ -1,22 +1,22 @@
-import { type Operation, pairOperations } from '../../src/history/operations.ts'
+import { type HistoryOperation, pairOperations } from '../../src/history/operations.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
 import type { Random } from '../../src/machine/random.ts'
 
 /** What an operation makes of what is stored: every state that it may lead to; none if its answer is impossible there. */
-export type Effect<State> = (state: State, operation: Operation) => readonly State[]
+export type Effect<State> = (state: State, operation: HistoryOperation) => readonly State[]
 
 /**
  * Tries every order and every way in which unknown operations may have happened, or not: is there one that ends well? The oracle of the
  * checkers: nothing clever, so nothing to get wrong.
  */
 export function possible<State>(
-  operations: readonly Operation[],
+  operations: readonly HistoryOperation[],
   start: State,
   effect: Effect<State>,
   endsWell: (state: State) => boolean = () => true,
 ): boolean {
   const tried = new Set<string>()
-  const go = (left: readonly Operation[], state: State): boolean => {
+  const go = (left: readonly HistoryOperation[], state: State): boolean => {
     const id = `${left.map(({ begin }) => begin).join()}|${JSON.stringify(state)}`
     if (tried.has(id)) return false
     tried.add(id)
@@ -109,7 +109,7 @@ export function compare(
   rounds: number,
   draw: () => HistoryEvent[],
   judge: (history: readonly HistoryEvent[]) => string,
-  truth: (operations: readonly Operation[]) => string,
+  truth: (operations: readonly HistoryOperation[]) => string,
 ): Readonly<Record<string, number>> {
   const met: Record<string, number> = {}
   for (let round = 0; round < rounds; round++) {

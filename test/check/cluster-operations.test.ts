@@ -1,7 +1,7 @@
 /** `promote n2` stands in the history as every operation does, and no check of data takes it for one. */
 import { describe, expect, it } from 'vitest'
-import { explainedAnswer } from '../../src/check/explain.ts'
-import { refuseUnknownOperations } from '../../src/check/operations-known.ts'
+import { formatCompletion } from '../../src/check/explain.ts'
+import { rejectUnsupportedOperations } from '../../src/check/operations-known.ts'
 import { checkers } from '../../src/check/registry.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
 import { unreadKeys, writtenKeys } from '../../src/lab/judge/unread-keys.ts'
@@ -37,13 +37,13 @@ describe('an operation on the cluster', () => {
 
   it('is answered ok, and not with the value of a key', () => {
     const answers = history.filter(({ about, type }) => about === 'cluster' && type === 'ok')
-    expect(answers.map(explainedAnswer)).toEqual(['ok'])
+    expect(answers.map(formatCompletion)).toEqual(['ok'])
   })
 
   it('is no reason to refuse a file', () => {
-    expect(() => refuseUnknownOperations(history, 'kv')).not.toThrow()
+    expect(() => rejectUnsupportedOperations(history, 'kv')).not.toThrow()
     expect(() =>
-      refuseUnknownOperations(
+      rejectUnsupportedOperations(
         history.map(({ about: _, ...event }) => event),
         'kv',
       ),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { models } from '../../src/check/models.ts'
+import { historyFileModels } from '../../src/check/models.ts'
 import type { Verdict } from '../../src/check/types.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
 
@@ -7,7 +7,7 @@ type Row = readonly [process: number, type: HistoryEvent['type'], f: string, val
 
 function judge(model: string, rows: readonly Row[]): Verdict | undefined {
   const history = rows.map(([process, type, f, value], at) => ({ process, type, f, key: null, value, time: at * 1e6 }))
-  return models.get(model)?.check(history, { timeMs: 1_000, configurations: 1_000 })
+  return historyFileModels.get(model)?.check(history, { timeMs: 1_000, configurations: 1_000 })
 }
 
 /** One after the other: asked, and answered ok. */

@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest'
-import { collectionsOf } from '../../src/check/collections.ts'
-import { Deadline } from '../../src/check/deadline.ts'
-import { type KvOperation, LAB_KV, stepsByKey } from '../../src/check/kv-steps.ts'
-import { linearizable } from '../../src/check/linearizable.ts'
-import { locks } from '../../src/check/locks.ts'
-import { dropUnnoticed } from '../../src/check/prune.ts'
-import { queue } from '../../src/check/queue.ts'
-import { replacedBy } from '../../src/check/replaced-by.ts'
-import { search } from '../../src/check/search.ts'
-import { staleness } from '../../src/check/staleness.ts'
+import { setHistoriesOf } from '../../src/check/collections.ts'
+import { SearchBudget } from '../../src/check/deadline.ts'
+import { BUILT_IN_KV, type KvOperation, stepsByKey } from '../../src/check/kv-steps.ts'
+import { linearizabilityChecker } from '../../src/check/linearizable.ts'
+import { locksChecker } from '../../src/check/locks.ts'
+import { dropUnobservedWrites } from '../../src/check/prune.ts'
+import { queueChecker } from '../../src/check/queue.ts'
+import { findOverwrite } from '../../src/check/replaced-by.ts'
+import { searchLinearization } from '../../src/check/search.ts'
+import { stalenessChecker } from '../../src/check/staleness.ts'
 import type { Checker } from '../../src/check/types.ts'
-import { zones } from '../../src/check/zones.ts'
+import { checkZones } from '../../src/check/zones.ts'
 import { pairOperations } from '../../src/history/operations.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { lineageScript } from './lineage-script.ts'
 import { type RandomHistoryOptions, randomHistory } from './random-history.ts'
 
@@ -27,7 +27,7 @@ const BUSY: RandomHistoryOptions = {
 }
 
 function stepsOf(options: RandomHistoryOptions): readonly KvOperation[] {
-  return dropUnnoticed(stepsByKey(pairOperations(randomHistory(seeded('cost'), options)), LAB_KV).get('x') ?? [])
+  return dropUnobservedWrites(stepsByKey(pairOperations(randomHistory(seededRandom('cost'), options)), BUILT_IN_KV).get('x') ?? [])
 }
 
 /** How often a judge looks at an operation: unlike time, the same on a busy machine. */
@@ -49,11 +49,11 @@ function looksOf<T extends object>(judge: (steps: readonly T[]) => unknown, step
 /** How many configurations a search takes up: it asks for the time once in so many. */
 function askedOf(steps: readonly KvOperation[]): number {
   let asked = 0
-  const deadline = new Deadline({ timeMs: 1, configurations: 4_000_000 }, () => {
+  const deadline = new SearchBudget({ timeMs: 1, configurations: 4_000_000 }, () => {
     asked += 1
     return 0
   })
-  expect(search(steps, null, deadline).verdict).toBe('valid')
+  expect(searchLinearization(steps, null, deadline).verdict).toBe('valid')
   return asked
 }
 
@@ -68,7 +68,7 @@ describe('ten times the history costs about ten times the work', () => {
       )
       return looksOf(
         (operations) => {
-          const [collection] = collectionsOf(operations)
+          const [collection] = setHistoriesOf(operations)
           expect(collection?.additions.filter((one) => !collection.mayBeRemoved(one))).toHaveLength(1)
         },
         pairOperations(lineageScript(lines.join('\n'))),
@@ -93,16 +93,16 @@ describe('ten times the history costs about ten times the work', () => {
   }
 
   test.each<[string, Checker, (at: number) => Pick<HistoryEvent, 'f' | 'facts'> & Partial<HistoryEvent>]>([
-    ['one lock, given out again and again', locks, (at) => ({ f: 'lock', facts: lease(at) })],
-    ['many locks', locks, (at) => ({ f: 'lock', key: `l${at}`, facts: lease(at) })],
+    ['one lock, given out again and again', locksChecker, (at) => ({ f: 'lock', facts: lease(at) })],
+    ['many locks', locksChecker, (at) => ({ f: 'lock', key: `l${at}`, facts: lease(at) })],
     [
       'reads of a store with one log',
-      staleness,
+      stalenessChecker,
       (at) => (at % 2 === 0 ? { f: 'put', value: `v${at}`, facts: { epoch: 1, entry: at + 1 } } : { f: 'get', value: `v${at - 1}` }),
     ],
     [
       'looks at a queue',
-      queue,
+      queueChecker,
       (at) => (at % 2 === 0 ? { f: 'push', facts: { job: at + 1, atMs: at } } : { f: 'queue', facts: { jobs: (at + 1) / 2 } }),
     ],
   ])(
@@ -123,7 +123,7 @@ describe('ten times the history costs about ten times the work', () => {
   )
 
   test('zones', () => {
-    const [small = 0, large = 0] = sizes.map((operations) => looksOf((steps) => zones(steps, null), stepsOf({ ...BUSY, operations })))
+    const [small = 0, large = 0] = sizes.map((operations) => looksOf((steps) => checkZones(steps, null), stepsOf({ ...BUSY, operations })))
     expect(small).toBeGreaterThan(2_000)
     expect(large / small).toBeLessThan(13)
   })
@@ -144,9 +144,9 @@ describe('ten times the history costs about ten times the work', () => {
         { ...event, type: 'ok' },
       ]
     })
-    const steps = stepsByKey(pairOperations(history), LAB_KV).get('x') ?? []
+    const steps = stepsByKey(pairOperations(history), BUILT_IN_KV).get('x') ?? []
     // Half a minute and more, if each cas cost a look at all before it.
-    expect(replacedBy('V', history.length, steps, null)?.by.begin).toBe(2)
+    expect(findOverwrite('V', history.length, steps, null)?.by.begin).toBe(2)
   }, 10_000)
 })
 
@@ -164,7 +164,7 @@ describe('limits', () => {
   const history = [...hopeless, read, { ...read, type: 'ok', value: '1000', time: 101 } as const]
 
   test('too many configurations: unknown, and it says so', () => {
-    const verdict = linearizable.check(history, { timeMs: 60_000, configurations: 5_000 })
+    const verdict = linearizabilityChecker.check(history, { timeMs: 60_000, configurations: 5_000 })
     expect(verdict).toMatchObject({
       verdict: 'unknown',
       why: 'n: more than 5000 configurations to consider; the first 0 of 1 answers fit',
@@ -173,7 +173,7 @@ describe('limits', () => {
   })
 
   test('out of time: unknown, and it says so', () => {
-    const verdict = linearizable.check(history, { timeMs: 1, configurations: 100_000_000 })
+    const verdict = linearizabilityChecker.check(history, { timeMs: 1, configurations: 100_000_000 })
     expect(verdict).toMatchObject({ verdict: 'unknown', why: 'n: no answer within 1 ms; the first 0 of 1 answers fit' })
   })
 
@@ -181,6 +181,6 @@ describe('limits', () => {
     const put: HistoryEvent = { process: 200, type: 'invoke', f: 'put', key: 'z', value: 'A', time: 200 }
     const get: HistoryEvent = { process: 200, type: 'invoke', f: 'get', key: 'z', value: null, time: 202 }
     const bad = [...history, put, { ...put, type: 'ok', time: 201 } as const, get, { ...get, type: 'ok', time: 203 } as const]
-    expect(linearizable.check(bad, { timeMs: 1, configurations: 1_000 })).toMatchObject({ verdict: 'invalid', key: 'z' })
+    expect(linearizabilityChecker.check(bad, { timeMs: 1, configurations: 1_000 })).toMatchObject({ verdict: 'invalid', key: 'z' })
   })
 })

@@ -1,10 +1,10 @@
-import type { KvOperation, Value } from '../../src/check/kv-steps.ts'
-import { compareDecimals, compute } from '../../src/machine/decimal.ts'
+import type { KvOperation, RegisterValue } from '../../src/check/kv-steps.ts'
+import { compareDecimals, computeDecimal } from '../../src/machine/decimal.ts'
 
 /** Tries every order. The oracle of the differential tests: nothing clever, so nothing to get wrong. */
-export function exhaustive(operations: readonly KvOperation[], initial: Value): boolean {
+export function exhaustive(operations: readonly KvOperation[], initial: RegisterValue): boolean {
   const tried = new Set<string>()
-  const go = (left: readonly KvOperation[], value: Value): boolean => {
+  const go = (left: readonly KvOperation[], value: RegisterValue): boolean => {
     if (left.every(({ open }) => open)) return true
     const id = `${left.map((operation) => operations.indexOf(operation)).join()}|${value === null ? 'absent' : `=${value}`}`
     if (tried.has(id)) return false
@@ -21,7 +21,7 @@ export function exhaustive(operations: readonly KvOperation[], initial: Value): 
   return go(operations, initial)
 }
 
-function effect({ step }: KvOperation, value: Value): Value | undefined {
+function effect({ step }: KvOperation, value: RegisterValue): RegisterValue | undefined {
   switch (step.kind) {
     case 'see':
       return value === step.value ? value : undefined
@@ -35,7 +35,7 @@ function effect({ step }: KvOperation, value: Value): Value | undefined {
     case 'see-many':
       return undefined
     case 'change': {
-      const made = step.by === 'append' ? (value ?? '') + step.operand : compute(value ?? '0', step.by, step.operand)
+      const made = step.by === 'append' ? (value ?? '') + step.operand : computeDecimal(value ?? '0', step.by, step.operand)
       if (made === null) return undefined
       if (step.result === undefined || step.result === made) return made
       return step.by !== 'append' && step.result !== null && compareDecimals(step.result, made) === 0 ? step.result : undefined

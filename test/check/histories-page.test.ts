@@ -1,8 +1,8 @@
 /** docs/histories.md: its example is run as it stands, and no model is missing. */
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { models } from '../../src/check/models.ts'
-import { builtRooms } from '../../src/cli/built-rooms.ts'
+import { historyFileModels } from '../../src/check/models.ts'
+import { lazyModules } from '../../src/cli/built-rooms.ts'
 import { main } from '../../src/cli/main.ts'
 import { testContext } from '../cli/context.ts'
 
@@ -13,7 +13,7 @@ describe('the page about histories', () => {
   test('the example says what the page shows', async () => {
     const [typed = '', ...shown] = block('console').split('\n')
     expect(typed).toBe('$ splitbrain check history.edn --model register')
-    const { context } = testContext(builtRooms, { stdin: block('edn') })
+    const { context } = testContext(lazyModules, { stdin: block('edn') })
     const said: string[] = []
     const output = { write: (text: string) => said.push(text) }
     const code = await main(['check', '-', '--model', 'register'], { ...context, stdout: output, stderr: output })
@@ -22,6 +22,6 @@ describe('the page about histories', () => {
   })
 
   test('every model has its line', () => {
-    expect([...models.keys()].filter((name) => !page.includes(`\`${name}\``))).toEqual([])
+    expect([...historyFileModels.keys()].filter((name) => !page.includes(`\`${name}\``))).toEqual([])
   })
 })

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { models } from '../../src/check/models.ts'
-import { queue } from '../../src/check/queue.ts'
+import { historyFileModels } from '../../src/check/models.ts'
+import { queueChecker } from '../../src/check/queue.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import type { Facts } from '../../src/machine/contract.ts'
+import type { ResultFacts } from '../../src/machine/contract.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 100_000 }
 
@@ -14,7 +14,7 @@ interface Told {
   /** When it was asked, in milliseconds; it was answered one later. The queue's own time is the same here. */
   readonly at: number
   readonly type?: 'ok' | 'fail' | 'info'
-  readonly facts?: Facts
+  readonly facts?: ResultFacts
 }
 
 const push = (at: number, job: number): Told => ({ client: 'c0', f: 'push', value: `work ${job}`, at, facts: { atMs: at, job } })
@@ -37,8 +37,8 @@ function verdict(...told: readonly Told[]) {
     ]
   })
   events.sort((a, b) => a.time - b.time)
-  const inLab = queue.check(events, LIMITS)
-  expect(models.get('queue')?.check(events, LIMITS), 'the verdict on the file of the run').toEqual(inLab)
+  const inLab = queueChecker.check(events, LIMITS)
+  expect(historyFileModels.get('queue')?.check(events, LIMITS), 'the verdict on the file of the run').toEqual(inLab)
   return inLab
 }
 

@@ -1,14 +1,14 @@
-import { Deadline } from '../../src/check/deadline.ts'
-import { judgeKey } from '../../src/check/judge-key.ts'
-import { type KvOperation, type KvSemantics, LAB_KV, stepsByKey } from '../../src/check/kv-steps.ts'
-import { dropUnnoticed } from '../../src/check/prune.ts'
-import { search } from '../../src/check/search.ts'
-import { storyOf } from '../../src/check/story.ts'
-import { linesOf } from '../../src/check/words.ts'
-import { zones } from '../../src/check/zones.ts'
+import { SearchBudget } from '../../src/check/deadline.ts'
+import { checkKey } from '../../src/check/judge-key.ts'
+import { BUILT_IN_KV, type KvOperation, type KvSemantics, stepsByKey } from '../../src/check/kv-steps.ts'
+import { dropUnobservedWrites } from '../../src/check/prune.ts'
+import { searchLinearization } from '../../src/check/search.ts'
+import { explainNonLinearizable } from '../../src/check/story.ts'
+import { eventsOfSteps } from '../../src/check/words.ts'
+import { checkZones } from '../../src/check/zones.ts'
 import { pairOperations } from '../../src/history/operations.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { exhaustive } from './exhaustive.ts'
 import { randomHistory } from './random-history.ts'
 
@@ -33,7 +33,7 @@ export interface FuzzCounts {
  * operations that zones name must be a violation on their own. Throws with the history where they do not.
  */
 export function compareJudges(count: number, seed: string): FuzzCounts {
-  const random = seeded(seed)
+  const random = seededRandom(seed)
   const counts = { valid: 0, invalid: 0, byZones: 0 }
   for (let round = 0; round < count; round++) {
     const history = randomHistory(random, {
@@ -44,7 +44,7 @@ export function compareJudges(count: number, seed: string): FuzzCounts {
       unknown: random.pick([0, 0.15, 0.4]),
       spoilt: random.pick([0, 0.15, 0.3, 0.6]),
     })
-    const semantics: KvSemantics = { ...LAB_KV, refusedCas: random.pick(['was', 'mismatch', 'none']), answers: random.chance(0.7) }
+    const semantics: KvSemantics = { ...BUILT_IN_KV, refusedCas: random.pick(['was', 'mismatch', 'none']), answers: random.chance(0.7) }
     const complaint = compareOne(history, semantics, counts)
     if (complaint !== null)
       throw new Error(`round ${round} of seed ${seed}: ${complaint}\n${history.map((event) => JSON.stringify(event)).join('\n')}`)
@@ -54,30 +54,30 @@ export function compareJudges(count: number, seed: string): FuzzCounts {
 
 function compareOne(history: readonly HistoryEvent[], semantics: KvSemantics, counts: FuzzCounts): string | null {
   const all = steps(history, semantics)
-  const pruned = dropUnnoticed(all)
+  const pruned = dropUnobservedWrites(all)
   const truth = exhaustive(all, null)
   if (truth) counts.valid += 1
   else counts.invalid += 1
   for (const [name, some] of [['search', all] as const, ['search after pruning', pruned] as const]) {
-    const { verdict } = search(some, null, new Deadline({ timeMs: 60_000, configurations: 1_000_000 }))
+    const { verdict } = searchLinearization(some, null, new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 }))
     if (verdict !== (truth ? 'valid' : 'invalid')) return `${name} says ${verdict}, the truth is ${truth}`
   }
   const told = truth ? null : storyComplaint(history, semantics)
   if (told !== null) return told
-  const clash = zones(pruned, null)
+  const clash = checkZones(pruned, null)
   if (clash === undefined) return null
   counts.byZones += 1
   if ((clash === null) !== truth) return `zones says ${clash === null}, the truth is ${truth}`
-  if (clash !== null && exhaustive(steps(linesOf(clash), semantics), null)) return 'the witness of zones alone is no violation'
+  if (clash !== null && exhaustive(steps(eventsOfSteps(clash), semantics), null)) return 'the witness of zones alone is no violation'
   return null
 }
 
 /** The story names the first answer that cannot be, and operations that are a violation without all others. */
 function storyComplaint(history: readonly HistoryEvent[], semantics: KvSemantics): string | null {
-  const judged = judgeKey(steps(history, semantics), null, new Deadline({ timeMs: 60_000, configurations: 1_000_000 }))
-  const story = storyOf('x', pairOperations(history), semantics, judged.verdict === 'invalid' ? judged.stuckAt : undefined)
+  const judged = checkKey(steps(history, semantics), null, new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 }))
+  const story = explainNonLinearizable('x', pairOperations(history), semantics, judged.verdict === 'invalid' ? judged.stuckAt : undefined)
   if (story === null) return 'there is no story'
-  const lines = linesOf(story.witness)
+  const lines = eventsOfSteps(story.witness)
   const last = lines.reduce((latest, { time }) => Math.max(latest, time), 0)
   if (
     exhaustive(

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { linearizable } from '../../src/check/linearizable.ts'
-import { nothingLost } from '../../src/check/nothing-lost.ts'
+import { linearizabilityChecker } from '../../src/check/linearizable.ts'
+import { nothingLostChecker } from '../../src/check/nothing-lost.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { randomHistory } from './random-history.ts'
 
 const LIMITS = { timeMs: 20_000, configurations: 1_000_000 }
@@ -10,7 +10,7 @@ const BUSY = { operations: 400, clients: 6, values: 'unique', unknown: 0.05, spo
 
 /** A busy, correct history, then one more operation long after it. */
 function followedBy(mix: readonly string[], more: (lines: readonly HistoryEvent[]) => readonly Partial<HistoryEvent>[]): HistoryEvent[] {
-  const lines = randomHistory(seeded('bad'), { ...BUSY, mix })
+  const lines = randomHistory(seededRandom('bad'), { ...BUSY, mix })
   const extra = more(lines).map((event, at) => {
     const base: HistoryEvent = { process: 9_999, type: 'invoke', f: 'get', key: 'x', value: null, time: (lines.length + at + 1) * 1e6 }
     return { ...base, ...event }
@@ -32,9 +32,9 @@ describe('seeded violations at the end of 400 busy operations', () => {
     ['search', DELETING],
   ])('stale read, by %s', (_, mix) => {
     const good = followedBy(mix, () => [])
-    expect(linearizable.check(good, LIMITS)).toMatchObject({ verdict: 'valid', operations: 400 })
+    expect(linearizabilityChecker.check(good, LIMITS)).toMatchObject({ verdict: 'valid', operations: 400 })
     const bad = followedBy(mix, (lines) => [{}, { type: 'ok', value: oldPut(lines) }])
-    const verdict = linearizable.check(bad, LIMITS)
+    const verdict = linearizabilityChecker.check(bad, LIMITS)
     expect(verdict.verdict).toBe('invalid')
     expect(verdict.witness.at(-1)?.value).toBe(bad.at(-1)?.value)
   })
@@ -46,32 +46,32 @@ describe('seeded violations at the end of 400 busy operations', () => {
       {},
       { type: 'ok', value: oldPut(lines) },
     ])
-    expect(linearizable.check(bad, LIMITS).verdict).toBe('invalid')
-    expect(nothingLost.check(bad, LIMITS)).toMatchObject({ verdict: 'invalid', why: expect.stringContaining('put of last') })
+    expect(linearizabilityChecker.check(bad, LIMITS).verdict).toBe('invalid')
+    expect(nothingLostChecker.check(bad, LIMITS)).toMatchObject({ verdict: 'invalid', why: expect.stringContaining('put of last') })
   })
 
   test('resurrected value: deleted, seen to be gone, and back', () => {
     const gone = [{ f: 'del' }, { f: 'del', type: 'ok' }, {}, { type: 'ok', value: null }] as const
     expect(
-      linearizable.check(
+      linearizabilityChecker.check(
         followedBy(DELETING, () => gone),
         LIMITS,
       ).verdict,
     ).toBe('valid')
     const bad = followedBy(DELETING, (lines) => [...gone, {}, { type: 'ok', value: oldPut(lines) }])
-    expect(linearizable.check(bad, LIMITS).verdict).toBe('invalid')
+    expect(linearizabilityChecker.check(bad, LIMITS).verdict).toBe('invalid')
   })
 
   test('applied twice: a counter above everything that was asked for', () => {
     const twice = (unknown: number, more: number): HistoryEvent[] => {
-      const lines = randomHistory(seeded('twice'), { ...BUSY, unknown, mix: ['get', 'add'] })
+      const lines = randomHistory(seededRandom('twice'), { ...BUSY, unknown, mix: ['get', 'add'] })
       const most = lines.reduce((sum, { f, type, value }) => (f === 'add' && type === 'invoke' ? sum + Number(value) : sum), 0)
       const read: HistoryEvent = { process: 9_999, type: 'invoke', f: 'get', key: 'x', value: null, time: 1e9 }
       return [...lines, read, { ...read, type: 'ok', value: String(most + more) }]
     }
-    expect(linearizable.check(twice(0, 0), LIMITS).verdict).toBe('valid')
-    expect(linearizable.check(twice(0, 1), LIMITS).verdict).toBe('invalid')
+    expect(linearizabilityChecker.check(twice(0, 0), LIMITS).verdict).toBe('valid')
+    expect(linearizabilityChecker.check(twice(0, 1), LIMITS).verdict).toBe('invalid')
     // With unknown adds it may be out of reach to say so, but it never passes.
-    expect(linearizable.check(twice(0.02, 1), { timeMs: 2_000, configurations: 200_000 }).verdict).not.toBe('valid')
+    expect(linearizabilityChecker.check(twice(0.02, 1), { timeMs: 2_000, configurations: 200_000 }).verdict).not.toBe('valid')
   })
 })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { explain } from '../../src/check/explain.ts'
-import { linearizable } from '../../src/check/linearizable.ts'
+import { formatVerdict } from '../../src/check/explain.ts'
+import { linearizabilityChecker } from '../../src/check/linearizable.ts'
 import type { Verdict } from '../../src/check/types.ts'
 import { lineageScript } from './lineage-script.ts'
 import { script } from './script.ts'
@@ -8,7 +8,7 @@ import { script } from './script.ts'
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
 
 function judge(text: string): Verdict {
-  return linearizable.check(script(text), LIMITS)
+  return linearizabilityChecker.check(script(text), LIMITS)
 }
 
 describe('zones of unique values (Gibbons and Korach 1997)', () => {
@@ -98,7 +98,7 @@ describe('words', () => {
     const verdict = judge('c1:city put Oslo @ 0-10\nc2:city put Bergen @ 20-30\nc9:city get -> Bergen @ 31-35\nc3:city get -> Oslo @ 50-60')
     expect(verdict.key).toBe('city')
     expect(verdict.why).toBe('Stale read of city: c3 read Oslo at 0.060 s, but c2 had already replaced it with Bergen at 0.030 s')
-    expect(explain(verdict)).toEqual([
+    expect(formatVerdict(verdict)).toEqual([
       `invalid: ${verdict.why}`,
       '  who  asked            from ms  to ms  answer',
       '  c1   put city Oslo        0.0   10.0  ok',
@@ -117,23 +117,23 @@ describe('words', () => {
   })
 
   test('an empty history is unknown: nothing was shown', () => {
-    expect(linearizable.check([], LIMITS).verdict).toBe('unknown')
+    expect(linearizabilityChecker.check([], LIMITS).verdict).toBe('unknown')
   })
 })
 
 describe('a store with siblings is no single copy', () => {
-  const judgeLineage = (text: string) => linearizable.check(lineageScript(text), LIMITS)
+  const judgeLineage = (text: string) => linearizabilityChecker.check(lineageScript(text), LIMITS)
 
   test('two values at once: the read alone shows it', () => {
     const verdict = judgeLineage(
       'c1:cart put eggs = c1.1 @ 0-10\nc2:cart put milk = c2.1 @ 0-10\nc3:cart get -> eggs | milk = c1.1 c2.1 @ 20-30',
     )
-    expect(explain(verdict)).toEqual([
+    expect(formatVerdict(verdict)).toEqual([
       'invalid: Several values in cart: c3 read eggs | milk at 0.030 s: 2 values at once, where one copy of the key holds one',
       '  who  asked     from ms  to ms  answer',
       '  c3   get cart     20.0   30.0  eggs | milk',
     ])
-    expect(linearizable.check(verdict.witness, LIMITS).verdict).toBe('invalid')
+    expect(linearizabilityChecker.check(verdict.witness, LIMITS).verdict).toBe('invalid')
   })
 
   test.each<[string, Verdict['verdict'], string]>([

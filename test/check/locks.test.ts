@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { linearizable } from '../../src/check/linearizable.ts'
-import { locks } from '../../src/check/locks.ts'
-import { ofKeys } from '../../src/check/part.ts'
+import { linearizabilityChecker } from '../../src/check/linearizable.ts'
+import { locksChecker } from '../../src/check/locks.ts'
+import { keyValueOnly } from '../../src/check/part.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import type { Facts } from '../../src/machine/contract.ts'
+import type { ResultFacts } from '../../src/machine/contract.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 100_000 }
 
@@ -13,7 +13,7 @@ interface Told {
   /** Milliseconds. */
   readonly at: readonly [from: number, to: number]
   readonly type?: 'ok' | 'fail' | 'info'
-  readonly facts?: Facts
+  readonly facts?: ResultFacts
 }
 
 /** Of the lock `printer`, and writes to `file`. */
@@ -29,7 +29,7 @@ function history(...told: readonly Told[]): HistoryEvent[] {
   return events.sort((a, b) => a.time - b.time)
 }
 
-const verdict = (...told: readonly Told[]) => locks.check(history(...told), LIMITS)
+const verdict = (...told: readonly Told[]) => locksChecker.check(history(...told), LIMITS)
 const given = (client: string, from: number, token: number, atMs: number, untilMs: number): Told => {
   return { client, f: 'lock', at: [from, from + 1], facts: { atMs, token, holder: client, untilMs } }
 }
@@ -92,5 +92,5 @@ describe('locks', () => {
 
 test('checks of keys and values leave locks out', () => {
   const events = history(given('c1', 1, 1, 0, 10), { client: 'c1', f: 'put', at: [3, 4] })
-  expect(ofKeys(linearizable).check(events, LIMITS)).toMatchObject({ verdict: 'valid', operations: 1 })
+  expect(keyValueOnly(linearizabilityChecker).check(events, LIMITS)).toMatchObject({ verdict: 'valid', operations: 1 })
 })

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
-import { nothingLost } from '../../src/check/nothing-lost.ts'
+import { nothingLostChecker } from '../../src/check/nothing-lost.ts'
 import type { Verdict } from '../../src/check/types.ts'
 import { script } from './script.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
 
 function judge(text: string): Verdict {
-  return nothingLost.check(script(text), LIMITS)
+  return nothingLostChecker.check(script(text), LIMITS)
 }
 
 describe('a lost write is named, with the read that misses it', () => {

@@ -1,16 +1,16 @@
 /** Each checker against an oracle that tries every way in which a small history can have happened. */
 import { expect, test } from 'vitest'
-import { models } from '../../src/check/models.ts'
-import type { Operation } from '../../src/history/operations.ts'
+import { historyFileModels } from '../../src/check/models.ts'
+import type { HistoryOperation } from '../../src/history/operations.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { type Random, seeded } from '../../src/machine/random.ts'
+import { type Random, seededRandom } from '../../src/machine/random.ts'
 import { type Ask, type Chances, compare, historyOf, possible, type Store } from './brute-force.ts'
 
 const LIMITS = { timeMs: 20_000, configurations: 1_000_000 }
 const ROUNDS = 1_000
 
 function judge(model: string, history: readonly HistoryEvent[]): string {
-  const checker = models.get(model)
+  const checker = historyFileModels.get(model)
   if (checker === undefined) throw new Error(`no model ${model}`)
   return checker.check(history, LIMITS).verdict
 }
@@ -43,7 +43,7 @@ function bag(): Store {
 
 test('queue: whoever was put in comes out, once', () => {
   type Item = readonly [id: number, value: unknown]
-  const truth = (operations: readonly Operation[]): string => {
+  const truth = (operations: readonly HistoryOperation[]): string => {
     const lastEmpty = Math.max(
       -1,
       ...operations.filter(({ f, outcome }) => f === 'dequeue' && outcome === 'fail').map(({ begin }) => begin),
@@ -51,18 +51,18 @@ test('queue: whoever was put in comes out, once', () => {
     const acknowledged = operations.filter(({ f, outcome }) => f === 'enqueue' && outcome === 'ok')
     const lookedFor = acknowledged.filter(({ end }) => end < lastEmpty)
     const happened = operations.filter(({ outcome }) => outcome !== 'fail')
-    const effect = (items: readonly Item[], { f, outcome, begin, invoke, completion }: Operation): (readonly Item[])[] =>
+    const effect = (items: readonly Item[], { f, outcome, begin, invoke, completion }: HistoryOperation): (readonly Item[])[] =>
       f === 'enqueue'
         ? [[...items, [begin, invoke.value]]]
         : items.flatMap((item) => (outcome === 'info' || item[1] === completion?.value ? [items.filter((other) => other !== item)] : []))
-    const without = (some: readonly Operation[]) => (items: readonly Item[]) =>
+    const without = (some: readonly HistoryOperation[]) => (items: readonly Item[]) =>
       !items.some(([id]) => some.some(({ begin }) => begin === id))
     if (!possible<readonly Item[]>(happened, [], effect, without(lookedFor))) return 'invalid'
     const answered = happened.filter(({ f, outcome }) => f === 'enqueue' || outcome === 'ok')
     const came = answered.some(({ f }) => f === 'dequeue')
     return came && possible<readonly Item[]>(answered, [], effect, without(acknowledged)) ? 'valid' : 'unknown'
   }
-  const random = seeded('queue')
+  const random = seededRandom('queue')
   const met = compare(
     ROUNDS,
     () => historyOf(bag(), random, chances(random)),
@@ -84,10 +84,10 @@ function growingSet(): Store {
   }
 }
 
-const listOf = ({ completion }: Operation): readonly number[] => completion?.value as readonly number[]
+const listOf = ({ completion }: HistoryOperation): readonly number[] => completion?.value as readonly number[]
 const insert = (elements: readonly number[], value: unknown): readonly number[] =>
   elements.includes(Number(value)) ? elements : [...elements, Number(value)].sort((a, b) => a - b)
-const addOrSee = (elements: readonly number[], operation: Operation): (readonly number[])[] =>
+const addOrSee = (elements: readonly number[], operation: HistoryOperation): (readonly number[])[] =>
   operation.f === 'add'
     ? [insert(elements, operation.invoke.value)]
     : JSON.stringify(listOf(operation).toSorted((a, b) => a - b)) === JSON.stringify(elements)
@@ -95,7 +95,7 @@ const addOrSee = (elements: readonly number[], operation: Operation): (readonly 
       : []
 
 test('set: the read asked last shows what a set of one copy can hold then', () => {
-  const truth = (operations: readonly Operation[]): string => {
+  const truth = (operations: readonly HistoryOperation[]): string => {
     const last = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').at(-1)
     if (last === undefined) return 'unknown'
     const adds = operations.filter(({ f }) => f === 'add')
@@ -107,7 +107,7 @@ test('set: the read asked last shows what a set of one copy can hold then', () =
       ? 'valid'
       : 'invalid'
   }
-  const random = seeded('set')
+  const random = seededRandom('set')
   const met = compare(
     ROUNDS,
     () => historyOf(growingSet(), random, chances(random)),
@@ -118,7 +118,7 @@ test('set: the read asked last shows what a set of one copy can hold then', () =
 })
 
 test('set-full: by its definition, element by element and read by read', () => {
-  const truth = (operations: readonly Operation[]): string => {
+  const truth = (operations: readonly HistoryOperation[]): string => {
     const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
     const adds = operations.filter(({ f }) => f === 'add')
     let stays = false
@@ -137,7 +137,7 @@ test('set-full: by its definition, element by element and read by read', () => {
     }
     return stays ? 'valid' : 'unknown'
   }
-  const random = seeded('set-full')
+  const random = seededRandom('set-full')
   const met = compare(
     ROUNDS,
     () => historyOf(growingSet(), random, chances(random)),
@@ -156,11 +156,11 @@ test('counter: each read alone shows what some of the adds can make', () => {
       spoil: ({ f }, answer, random) => (f === 'add' ? answer : random.between(0, 4)),
     }
   }
-  const truth = (operations: readonly Operation[]): string => {
+  const truth = (operations: readonly HistoryOperation[]): string => {
     const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
     if (reads.length === 0) return 'unknown'
     const adds = operations.filter(({ f }) => f === 'add')
-    const effect = (sum: number, { f, completion }: Operation): number[] =>
+    const effect = (sum: number, { f, completion }: HistoryOperation): number[] =>
       f === 'add' ? [sum + 1] : completion?.value === sum ? [sum] : []
     return reads.every((read) =>
       possible(
@@ -172,7 +172,7 @@ test('counter: each read alone shows what some of the adds can make', () => {
       ? 'valid'
       : 'invalid'
   }
-  const random = seeded('counter')
+  const random = seededRandom('counter')
   const met = compare(
     ROUNDS,
     () => historyOf(store(), random, chances(random)),
@@ -208,10 +208,10 @@ const readOrWrite = (random: Random): Ask =>
   ])
 
 test('nothing-lost: the read asked last shows what the writes can have left', () => {
-  const truth = (operations: readonly Operation[]): string => {
+  const truth = (operations: readonly HistoryOperation[]): string => {
     const writes = operations.filter(({ f }) => f !== 'get')
     const last = operations.filter(({ f, outcome }) => f === 'get' && outcome === 'ok').at(-1)
-    const effect = (held: unknown, { f, invoke, completion }: Operation): unknown[] =>
+    const effect = (held: unknown, { f, invoke, completion }: HistoryOperation): unknown[] =>
       f !== 'get' ? [f === 'del' ? null : invoke.value] : completion?.value === held ? [held] : []
     if (
       last !== undefined &&
@@ -225,7 +225,7 @@ test('nothing-lost: the read asked last shows what the writes can have left', ()
     const acknowledged = writes.filter(({ outcome }) => outcome === 'ok')
     return acknowledged.length > 0 && acknowledged.every(({ end }) => end < (last?.begin ?? -1)) ? 'valid' : 'unknown'
   }
-  const random = seeded('nothing-lost')
+  const random = seededRandom('nothing-lost')
   const draw = () =>
     historyOf(register(readOrWrite), random, { ...chances(random), ...(random.chance(0.7) ? { last: GET } : {}) }).map(noRefusal)
   expectEach(
@@ -240,7 +240,7 @@ function noRefusal(event: HistoryEvent): HistoryEvent {
 }
 
 test('elements deleted and added again, by one copy that keeps its word: no check of sets or losses objects', () => {
-  const random = seeded('again')
+  const random = seededRandom('again')
   const asks = (): Ask =>
     random.pick([GET, GET, { f: 'del', key: 'x' }, { f: 'put', key: 'x', value: ',a' }, { f: 'append', key: 'x', value: letter(random) }])
   const met = { judged: 0 }
@@ -274,14 +274,14 @@ test('bank: transfers of unknown outcome change no total; money that appears is 
       spoil: ({ f }, answer) => (f === 'read' ? { ...(answer as Record<string, number>), a: 6 } : answer),
     }
   }
-  const truth = (operations: readonly Operation[]): string => {
+  const truth = (operations: readonly HistoryOperation[]): string => {
     const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
     const totals = reads.map(({ completion }) =>
       Object.values(completion?.value as Record<string, number>).reduce((sum, one) => sum + one, 0),
     )
     return reads.length === 0 ? 'unknown' : new Set(totals).size === 1 ? 'valid' : 'invalid'
   }
-  const random = seeded('bank')
+  const random = seededRandom('bank')
   const met = compare(
     ROUNDS,
     () => historyOf(bank(), random, chances(random)),

@@ -1,9 +1,9 @@
 /** Freshness against its prediction, on histories whose delays are known: drawn here, and told to the checker or kept from it. */
 import { describe, expect, test } from 'vitest'
-import { pbs } from '../../src/check/pbs.ts'
+import { pbsChecker } from '../../src/check/pbs.ts'
 import type { Verdict } from '../../src/check/types.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { type Random, seeded } from '../../src/machine/random.ts'
+import { type Random, seededRandom } from '../../src/machine/random.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
 const MEAN_MS = 50
@@ -34,7 +34,7 @@ function historyOf({
   siblings = false,
   count = 4_000,
 }: Truth): HistoryEvent[] {
-  const random = seeded('pbs/test')
+  const random = seededRandom('pbs/test')
   const events: HistoryEvent[] = []
   const put = (process: number, key: string, made: string, over: string[], node: string, atMs: number): void => {
     const base = { process, f: 'put', key, value: made, client: `c${process}`, node }
@@ -66,9 +66,9 @@ function historyOf({
 }
 
 function judged(truth: Truth, settings: Readonly<Record<string, string>> = SETTINGS): Verdict {
-  const random = seeded('pbs/delays')
+  const random = seededRandom('pbs/delays')
   const samplesMs = Array.from({ length: 2_000 }, () => exponential(random))
-  return pbs.check(historyOf(truth), LIMITS, [], { atNs: 0, settings, delays: { sinceMs: 0, samplesMs } })
+  return pbsChecker.check(historyOf(truth), LIMITS, [], { atNs: 0, settings, delays: { sinceMs: 0, samplesMs } })
 }
 
 describe('reads as fresh as the delays predict', () => {
@@ -116,17 +116,17 @@ describe('and not', () => {
     ['a mode without quorums', {}, {}, /no n, r and w/],
     ['writes of before the last change of the links', { count: 3_000 }, SETTINGS, /^0 reads since/],
   ])('nobody can say: %s', (what, truth, settings, why) => {
-    const random = seeded('pbs/delays')
+    const random = seededRandom('pbs/delays')
     const delays = {
       sinceMs: what.startsWith('writes') ? Number.MAX_SAFE_INTEGER / 1e6 : 0,
       samplesMs: Array.from({ length: 500 }, () => exponential(random)),
     }
-    const verdict = pbs.check(historyOf(truth), LIMITS, [], { atNs: 0, settings, delays })
+    const verdict = pbsChecker.check(historyOf(truth), LIMITS, [], { atNs: 0, settings, delays })
     expect(verdict.verdict).toBe('unknown')
     expect(verdict.why).toMatch(why)
   })
 
   test('the history alone', () => {
-    expect(pbs.check(historyOf({ count: 600 }), LIMITS)).toMatchObject({ verdict: 'unknown' })
+    expect(pbsChecker.check(historyOf({ count: 600 }), LIMITS)).toMatchObject({ verdict: 'unknown' })
   })
 })

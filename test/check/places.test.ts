@@ -1,7 +1,7 @@
 /** Histories of a store with one log: answered writes name their entries, and reads tell nothing but a value. */
 import { expect, test } from 'vitest'
-import { sessions } from '../../src/check/sessions.ts'
-import { staleness } from '../../src/check/staleness.ts'
+import { sessionsChecker } from '../../src/check/sessions.ts'
+import { stalenessChecker } from '../../src/check/staleness.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 100_000 }
@@ -60,7 +60,7 @@ test.each<[string, readonly Line[], string, string]>([
     '',
   ],
 ])('%s', (_, lines, verdict, why) => {
-  const said = sessions.check(historyOf(lines), LIMITS)
+  const said = sessionsChecker.check(historyOf(lines), LIMITS)
   expect([said.verdict, said.why]).toEqual([
     expect.stringMatching(verdict === 'valid' ? /valid|unknown/ : /^invalid$/),
     expect.stringContaining(why),
@@ -68,7 +68,7 @@ test.each<[string, readonly Line[], string, string]>([
 })
 
 test('staleness counts the versions that a read missed', () => {
-  const { why } = staleness.check(historyOf([A, B, get('c2', 'A'), get('c2', 'B'), get('c2', 'A')]), LIMITS)
+  const { why } = stalenessChecker.check(historyOf([A, B, get('c2', 'A'), get('c2', 'B'), get('c2', 'A')]), LIMITS)
   expect(why).toContain('2 of 3 reads were stale')
   expect(why).toContain('at most 1 version behind')
 })

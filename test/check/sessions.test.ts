@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { explain } from '../../src/check/explain.ts'
-import { sessions, sessionsOf } from '../../src/check/sessions.ts'
+import { formatVerdict } from '../../src/check/explain.ts'
+import { sessionReportOf, sessionsChecker } from '../../src/check/sessions.ts'
 import type { Verdict } from '../../src/check/types.ts'
 import { pairOperations } from '../../src/history/operations.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { lineageScript } from './lineage-script.ts'
 import { randomLineage } from './random-lineage.ts'
 import { script } from './script.ts'
@@ -14,7 +14,7 @@ const A = 'c1 put A = c1.1 @ 0-10'
 const B_OVER_A = 'c2 put B = c2.1 over c1.1 @ 20-30'
 
 function judge(text: string): Verdict {
-  return sessions.check(lineageScript(text), LIMITS)
+  return sessionsChecker.check(lineageScript(text), LIMITS)
 }
 
 describe('broken', () => {
@@ -56,7 +56,7 @@ describe('broken', () => {
   ])('%s', (_, text, rate) => {
     const verdict = judge(text)
     expect(verdict, verdict.why).toMatchObject({ verdict: 'invalid', key: 'x', why: expect.stringContaining(rate) })
-    expect(sessions.check(verdict.witness, LIMITS).verdict, 'the witness alone').toBe('invalid')
+    expect(sessionsChecker.check(verdict.witness, LIMITS).verdict, 'the witness alone').toBe('invalid')
   })
 })
 
@@ -83,13 +83,16 @@ test('nobody came back: unknown', () => {
 })
 
 test('a store without versions: one order of all gives every session, and nothing else is known', () => {
-  expect(sessions.check(script('c1 put A @ 0-10\nc1 get -> A @ 20-30'), LIMITS)).toMatchObject({ verdict: 'valid' })
-  expect(sessions.check(script('c1 put A @ 0-10\nc1 get -> none @ 20-30'), LIMITS)).toMatchObject({ verdict: 'unknown', witness: [] })
+  expect(sessionsChecker.check(script('c1 put A @ 0-10\nc1 get -> A @ 20-30'), LIMITS)).toMatchObject({ verdict: 'valid' })
+  expect(sessionsChecker.check(script('c1 put A @ 0-10\nc1 get -> none @ 20-30'), LIMITS)).toMatchObject({
+    verdict: 'unknown',
+    witness: [],
+  })
 })
 
 test('the rates stand in the verdict, and a miss is counted once', () => {
   const verdict = judge(`${A}\nc1 get -> none = @ 20-30\nc1 get -> none = @ 40-50\nc1 get -> A = c1.1 @ 60-70`)
-  expect(explain(verdict)).toEqual([
+  expect(formatVerdict(verdict)).toEqual([
     "invalid: Own write missing in x: c1 read no value at 0.030 s, without its own write: c1's put of A, confirmed at 0.010 s; " +
       'read-your-writes broken 1 of 1 (100 %)',
     '  read-your-writes     broken 1 of 1 (100 %)',
@@ -145,7 +148,7 @@ function plainly(history: readonly HistoryEvent[]): Record<string, number> {
 
 describe('random histories', () => {
   test('the walks say what the definitions say', () => {
-    const random = seeded('sessions')
+    const random = seededRandom('sessions')
     const met = new Map<string, number>()
     for (let round = 0; round < 400; round++) {
       const spoilt = { forgets: random.pick([0, 0.3]), keeps: random.pick([0, 0.3]), deletes: random.pick([0, 0.3]) }
@@ -153,22 +156,23 @@ describe('random histories', () => {
       // A write without a word of its lineage makes what it may have done unknown: that has cases of its own.
       const told = new Set(drawn.filter(({ type }) => type !== 'invoke').map(({ process }) => process))
       const history = drawn.filter(({ process }) => told.has(process))
-      const found = sessionsOf(pairOperations(history)).counts
+      const found = sessionReportOf(pairOperations(history)).counts
       for (const [guarantee, broken] of Object.entries(plainly(history))) {
         expect([guarantee, found.get(guarantee as 'monotonic reads')?.broken], JSON.stringify(history)).toEqual([guarantee, broken])
         met.set(guarantee, (met.get(guarantee) ?? 0) + broken)
       }
-      const verdict = sessions.check(history, LIMITS)
-      if (verdict.verdict === 'invalid') expect(sessions.check(verdict.witness, LIMITS).verdict, JSON.stringify(history)).toBe('invalid')
+      const verdict = sessionsChecker.check(history, LIMITS)
+      if (verdict.verdict === 'invalid')
+        expect(sessionsChecker.check(verdict.witness, LIMITS).verdict, JSON.stringify(history)).toBe('invalid')
     }
     for (const [guarantee, broken] of met) expect(broken, guarantee).toBeGreaterThan(25)
   })
 
   test('an honest store breaks nothing', () => {
-    const random = seeded('honest sessions')
+    const random = seededRandom('honest sessions')
     for (let round = 0; round < 300; round++) {
       const history = randomLineage(random, { operations: 40, clients: 4, unknown: 0.1, blind: 0.3, forgets: 0, keeps: 0, deletes: 0.2 })
-      const { verdict, why } = sessions.check(history, LIMITS)
+      const { verdict, why } = sessionsChecker.check(history, LIMITS)
       expect(verdict, `${why}\n${JSON.stringify(history)}`).toBe('valid')
     }
   })
@@ -176,7 +180,7 @@ describe('random histories', () => {
 
 test('ten times the history costs about ten times the walk', () => {
   const [small = 0, large = 0] = [1_000, 10_000].map((operations) => {
-    const random = seeded('cost')
+    const random = seededRandom('cost')
     const events = randomLineage(random, { operations, clients: 6, unknown: 0, blind: 0.01, forgets: 0, keeps: 0, deletes: 0.05 })
     let looks = 0
     const look = (target: readonly string[], field: string | symbol): unknown => {
@@ -189,7 +193,7 @@ test('ten times the history costs about ten times the walk', () => {
         ? event
         : { ...event, lineage: { ...event.lineage, over: new Proxy<readonly string[]>(over, { get: look }) } }
     })
-    expect(sessions.check(watched, LIMITS).verdict).toBe('valid')
+    expect(sessionsChecker.check(watched, LIMITS).verdict).toBe('valid')
     return looks
   })
   expect(small).toBeGreaterThan(1_000)

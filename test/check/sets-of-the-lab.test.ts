@@ -1,7 +1,7 @@
 /** Sets and counters as the lab's own store is used for them: lists as text, siblings together, what a client took out is no loss. */
 import { describe, expect, test } from 'vitest'
-import { explain } from '../../src/check/explain.ts'
-import { models } from '../../src/check/models.ts'
+import { formatVerdict } from '../../src/check/explain.ts'
+import { historyFileModels } from '../../src/check/models.ts'
 import type { Verdict } from '../../src/check/types.ts'
 import { lineageScript } from './lineage-script.ts'
 import { script } from './script.ts'
@@ -9,7 +9,7 @@ import { script } from './script.ts'
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
 
 function judge(model: string, text: string, read = lineageScript): Verdict {
-  const checker = models.get(model)
+  const checker = historyFileModels.get(model)
   if (checker === undefined) throw new Error(`no model ${model}`)
   return checker.check(read(text), LIMITS)
 }
@@ -61,7 +61,7 @@ describe('set', () => {
   ])('%s: %s', (_, verdict, text, why) => {
     const found = judge('set', text)
     expect(found, found.why).toMatchObject({ verdict, why: expect.stringContaining(why) })
-    if (verdict === 'invalid') expect(models.get('set')?.check(found.witness, LIMITS).verdict).toBe('invalid')
+    if (verdict === 'invalid') expect(historyFileModels.get('set')?.check(found.witness, LIMITS).verdict).toBe('invalid')
   })
 
   test('without lineage, whoever wrote later may have taken it out', () => {
@@ -74,7 +74,7 @@ describe('set', () => {
 describe('set-full', () => {
   test('how long it took until an element stayed', () => {
     const verdict = judge('set-full', `${TWO}\nc3:cart get -> ,a = c1.1 @ 110-120\nc3:cart get -> ,a | ,b = c1.1 c2.1 @ 140-150`)
-    expect(explain(verdict)).toEqual([
+    expect(formatVerdict(verdict)).toEqual([
       'valid: 2 of 2 elements were seen to stay, none was lost; 1 was missed by a read after they were known',
       '  stays after, quantile 0       0.0 ms',
       '  stays after, quantile 0.5   100.0 ms',

@@ -1,6 +1,6 @@
 /** Each violation as it is told: who read or did what, what had happened before, and when. The last line of the witness is the moment at which it broke. */
 import { expect, test } from 'vitest'
-import { models } from '../../src/check/models.ts'
+import { historyFileModels } from '../../src/check/models.ts'
 import { script } from './script.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
@@ -127,7 +127,7 @@ test.each<[string, string, string, number, string]>([
     "Refused write to seat: c2 read Alice at 1.5 s, but c1's cas from none to Alice was refused at 1.9 s, and nobody else had written it",
   ],
 ])('%s', (_, model, text, ms, why) => {
-  const checker = models.get(model)
+  const checker = historyFileModels.get(model)
   const verdict = checker?.check(script(text), LIMITS)
   expect(verdict).toMatchObject({ verdict: 'invalid', why })
   expect(verdict?.witness.at(-1)?.time).toBe(ms * 1e6)

@@ -1,8 +1,8 @@
 /** The check `tables` on histories that are written out here, with a last look that shows whatever the test wants. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { ToldOperation } from '../../src/modes/own-stores.ts'
-import { WrittenRow } from '../../src/modes/sharded/tables/written-rows.ts'
+import type { RecordedOperation } from '../../src/modes/own-stores.ts'
+import { RowWriteHistory } from '../../src/modes/sharded/tables/written-rows.ts'
 import { Groups } from '../modes/sharded/tables/groups.ts'
 import { TableHistory } from '../modes/sharded/tables/table-history.ts'
 
@@ -76,7 +76,7 @@ test('a look during an acknowledged update may see half of it, and proves nothin
 })
 
 interface Update {
-  readonly operation: ToldOperation
+  readonly operation: RecordedOperation
   readonly sets: ReadonlyMap<string, string>
 }
 
@@ -97,8 +97,8 @@ test('the greedy search for an order agrees with trying all orders', () => {
   const value = fc.constantFrom('0', '1')
   const columns = { a: value, b: value, c: value }
   const update = fc.record({ begin: fc.nat(6), length: fc.nat(3), isKnown: fc.boolean(), sets: fc.record(columns, { requiredKeys: [] }) })
-  const told = (f: string, begin: number, end: number): ToldOperation => {
-    return { f, key: 't', who: 'c1', value: '', outcome: Number.isFinite(end) ? 'ok' : 'info', facts: undefined, begin, end }
+  const told = (f: string, begin: number, end: number): RecordedOperation => {
+    return { f, key: 't', client: 'c1', value: '', outcome: Number.isFinite(end) ? 'ok' : 'info', facts: undefined, begin, end }
   }
   fc.assert(
     fc.property(fc.array(update, { maxLength: 5, size: 'max' }), fc.record(columns), (drawn, last) => {
@@ -107,10 +107,10 @@ test('the greedy search for an order agrees with trying all orders', () => {
         const end = isKnown ? begin + length + 0.5 : Number.POSITIVE_INFINITY
         return { operation: told('update', begin, end), sets: new Map(Object.entries(sets)) }
       })
-      const written = new WrittenRow()
+      const written = new RowWriteHistory()
       for (const write of [{ operation: told('insert', -2, -1), sets: first }, ...updates]) written.add(write)
       const wanted = new Map(Object.entries(last))
-      return written.explains(wanted, { begin: 20, end: 21 }) === canEndAs(first, updates, wanted)
+      return written.canProduce(wanted, { begin: 20, end: 21 }) === canEndAs(first, updates, wanted)
     }),
     { seed: 5, numRuns: 3_000 },
   )

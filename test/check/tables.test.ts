@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { checkerOf } from '../../src/check/own-store.ts'
+import { modeStoreChecker } from '../../src/check/own-store.ts'
 import { completionEvent, invokeEvent } from '../../src/history/entries.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
 import { tables } from '../../src/modes/sharded/tables/judge.ts'
@@ -34,7 +34,7 @@ class Story {
   }
 
   verdict(): string {
-    const { verdict, why } = checkerOf(tables).check(this.#history, LIMITS)
+    const { verdict, why } = modeStoreChecker(tables).check(this.#history, LIMITS)
     return `${verdict}: ${why}`
   }
 }

@@ -1,13 +1,13 @@
 /** Small histories that a checker once got wrong, and their relatives: unknown outcomes, answers before the question, elements that come again. */
 import { expect, test } from 'vitest'
-import { models } from '../../src/check/models.ts'
+import { historyFileModels } from '../../src/check/models.ts'
 import type { Verdict } from '../../src/check/types.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
 import { lineageScript } from './lineage-script.ts'
 import { script } from './script.ts'
 
 function check(model: string, history: readonly HistoryEvent[]): Verdict | undefined {
-  return models.get(model)?.check(history, { timeMs: 1_000, configurations: 1_000 })
+  return historyFileModels.get(model)?.check(history, { timeMs: 1_000, configurations: 1_000 })
 }
 
 /** `1 enqueue a`: process 1 asks; `1 ok a`: it is answered; `1 info`. */

@@ -1,12 +1,12 @@
 /** The graph walks against the definitions, written down as plainly as they can be; and what they cost. */
 import { describe, expect, test } from 'vitest'
-import { closure, replaced, type VersionGraph, versionGraphs } from '../../src/check/lineage.ts'
-import { lossesOf } from '../../src/check/losses.ts'
-import { nothingLost } from '../../src/check/nothing-lost.ts'
-import { versions } from '../../src/check/versions.ts'
+import { findAncestors, type VersionGraph, versionGraphs, withAncestors } from '../../src/check/lineage.ts'
+import { classifyWrites } from '../../src/check/losses.ts'
+import { nothingLostChecker } from '../../src/check/nothing-lost.ts'
+import { versionsChecker } from '../../src/check/versions.ts'
 import { pairOperations } from '../../src/history/operations.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { randomLineage } from './random-lineage.ts'
 
 const LIMITS = { timeMs: 20_000, configurations: 1_000_000 }
@@ -50,11 +50,11 @@ function graphOf(history: readonly HistoryEvent[]): VersionGraph {
 
 describe('random histories', () => {
   test('an honest store loses nothing and shows nothing twice', () => {
-    const random = seeded('honest')
+    const random = seededRandom('honest')
     let judged = 0
     for (let round = 0; round < 500; round++) {
       const history = randomLineage(random, HONEST)
-      for (const checker of [nothingLost, versions]) {
+      for (const checker of [nothingLostChecker, versionsChecker]) {
         const { verdict, why } = checker.check(history, LIMITS)
         expect(verdict, `${why}\n${JSON.stringify(history)}`).not.toBe('invalid')
         if (verdict === 'valid') judged += 1
@@ -64,12 +64,12 @@ describe('random histories', () => {
   })
 
   test('a store that forgets and keeps too much: the walks say what the definitions say', () => {
-    const random = seeded('spoilt')
+    const random = seededRandom('spoilt')
     const met = { lost: 0, undone: 0, leftovers: 0, vague: 0 }
     for (let round = 0; round < 3_000; round++) {
       const history = randomLineage(random, { ...HONEST, forgets: random.pick([0, 0.4]), keeps: random.pick([0, 0.8]) })
       const graph = graphOf(history)
-      const found = lossesOf(graph, new Map())
+      const found = classifyWrites(graph, new Map())
       const truth = plainly(graph)
       const names = (all: readonly { readonly name: string }[]) => all.map(({ name }) => name).sort()
       const where = JSON.stringify(history)
@@ -83,14 +83,14 @@ describe('random histories', () => {
       expect(names(found.undone), where).toEqual(truth.undone.sort())
       met.lost += truth.lost.length
       met.undone += truth.undone.length
-      const verdict = nothingLost.check(history, LIMITS)
-      if (verdict.verdict === 'invalid') expect(nothingLost.check(verdict.witness, LIMITS).verdict, where).toBe('invalid')
+      const verdict = nothingLostChecker.check(history, LIMITS)
+      if (verdict.verdict === 'invalid') expect(nothingLostChecker.check(verdict.witness, LIMITS).verdict, where).toBe('invalid')
     }
     for (const [kind, count] of Object.entries(met)) expect(count, kind).toBeGreaterThan(30)
   })
 
   test('a walk that stops early finds what a whole one does', () => {
-    const random = seeded('walks')
+    const random = seededRandom('walks')
     let found = 0
     for (let round = 0; round < 300; round++) {
       const graph = graphOf(randomLineage(random, { ...HONEST, operations: 60 }))
@@ -100,8 +100,8 @@ describe('random histories', () => {
       const from = [random.pick(names), random.pick(names)]
       const wanted = [random.pick(names), random.pick(names), random.pick(names)]
       const truth = wanted.filter((name) => from.some((one) => after.get(one)?.has(name)))
-      expect([...replaced(graph, from, wanted)].sort()).toEqual([...new Set(truth)].sort())
-      expect(closure(graph, from)).toEqual(new Set([...from, ...from.flatMap((one) => [...(after.get(one) ?? [])])]))
+      expect([...findAncestors(graph, from, wanted)].sort()).toEqual([...new Set(truth)].sort())
+      expect(withAncestors(graph, from)).toEqual(new Set([...from, ...from.flatMap((one) => [...(after.get(one) ?? [])])]))
       found += truth.length
     }
     expect(found).toBeGreaterThan(100)
@@ -110,7 +110,7 @@ describe('random histories', () => {
 
 test('ten times the history costs about ten times the walk', () => {
   const [small = 0, large = 0] = [2_000, 20_000].map((operations) => {
-    const events = randomLineage(seeded('cost'), { ...HONEST, operations, unknown: 0, blind: 0.01, clients: 8 })
+    const events = randomLineage(seededRandom('cost'), { ...HONEST, operations, unknown: 0, blind: 0.01, clients: 8 })
     let looks = 0
     const look = (target: object, field: string | symbol): unknown => {
       looks += 1
@@ -119,7 +119,7 @@ test('ten times the history costs about ten times the walk', () => {
     const watched = events.map((event) =>
       event.lineage === undefined ? event : { ...event, lineage: new Proxy(event.lineage, { get: look }) },
     )
-    expect(versions.check(watched, LIMITS).verdict).toBe('valid')
+    expect(versionsChecker.check(watched, LIMITS).verdict).toBe('valid')
     return looks
   })
   expect(small).toBeGreaterThan(2_000)

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest'
-import { explain } from '../../src/check/explain.ts'
-import { nothingLost } from '../../src/check/nothing-lost.ts'
+import { formatVerdict } from '../../src/check/explain.ts'
+import { nothingLostChecker } from '../../src/check/nothing-lost.ts'
 import type { Verdict } from '../../src/check/types.ts'
-import { versions } from '../../src/check/versions.ts'
+import { versionsChecker } from '../../src/check/versions.ts'
 import { lineageScript } from './lineage-script.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
 
 function losses(text: string): Verdict {
-  return nothingLost.check(lineageScript(text), LIMITS)
+  return nothingLostChecker.check(lineageScript(text), LIMITS)
 }
 
 function all(text: string): Verdict {
-  return versions.check(lineageScript(text), LIMITS)
+  return versionsChecker.check(lineageScript(text), LIMITS)
 }
 
 test("a version of a client's later life is no phantom while a write of that client was never named", () => {
@@ -69,7 +69,7 @@ describe('a lost version is named, with the read that misses it', () => {
     const verdict = losses(text)
     expect(verdict, verdict.why).toMatchObject({ verdict: 'invalid', key: 'x' })
     expect(verdict.why).toContain(named)
-    expect(nothingLost.check(verdict.witness, LIMITS).verdict, 'the witness alone').toBe('invalid')
+    expect(nothingLostChecker.check(verdict.witness, LIMITS).verdict, 'the witness alone').toBe('invalid')
     expect(all(text).verdict).toBe('invalid')
   })
 })
@@ -105,7 +105,7 @@ describe('nothing is lost where', () => {
       verdict: 'invalid',
       why: expect.stringContaining("c2's put of B had replaced what c1's put of A wrote"),
     })
-    expect(versions.check(verdict.witness, LIMITS).verdict).toBe('invalid')
+    expect(versionsChecker.check(verdict.witness, LIMITS).verdict).toBe('invalid')
   })
 
   test('a false sibling that a later read no longer shows is still one', () => {
@@ -137,7 +137,7 @@ describe('unknown is never a pass', () => {
 
   test('a history that tells nothing of versions', () => {
     const [invoke, ok] = lineageScript('c1 put A = c1.1 @ 0-10').map(({ lineage: _, ...event }) => event)
-    expect(versions.check(invoke === undefined || ok === undefined ? [] : [invoke, ok], LIMITS).verdict).toBe('unknown')
+    expect(versionsChecker.check(invoke === undefined || ok === undefined ? [] : [invoke, ok], LIMITS).verdict).toBe('unknown')
   })
 })
 
@@ -153,7 +153,7 @@ test('the rate of loss is told: what the last writer won', () => {
 
 test('a loss as a terminal shows it', () => {
   const verdict = losses('c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 @ 20-30\nc3 get -> B = c2.1 @ 40-50')
-  expect(explain(verdict)).toEqual([
+  expect(formatVerdict(verdict)).toEqual([
     "invalid: Lost write to x: c1's put of A was confirmed at 0.010 s, but c3 read B at 0.050 s, which had not replaced it; " +
       '1 of 2 acknowledged puts lost, 50 %',
     '  who  asked    from ms  to ms  answer',

@@ -1,11 +1,11 @@
 /** A command's world in memory: what it wrote, and a ctrl-c under the test's finger. */
 import { Readable } from 'node:stream'
-import type { Context } from '../../src/cli/context.ts'
-import type { Rooms } from '../../src/cli/rooms.ts'
+import type { CliContext } from '../../src/cli/context.ts'
+import type { CliModules } from '../../src/cli/rooms.ts'
 import type { StopSignal } from '../../src/cli/signals.ts'
 
 export interface TestContext {
-  readonly context: Context
+  readonly context: CliContext
   stdout: string
   stderr: string
   readonly exits: number[]
@@ -15,7 +15,7 @@ export interface TestContext {
 }
 
 export function testContext(
-  rooms: Partial<Rooms> = {},
+  rooms: Partial<CliModules> = {},
   more: {
     readonly stdin?: string
     readonly env?: Record<string, string>
@@ -55,10 +55,10 @@ export function testContext(
       stderr: { write: (text) => (test.stderr += text) },
       env: more.env ?? {},
       terminal: null,
-      rooms,
-      attended: more.attended ?? false,
+      modules: rooms,
+      isInteractive: more.attended ?? false,
       errorTerminal: more.errorColumns === undefined ? undefined : { columns: more.errorColumns },
-      deaf: more.deaf ?? new AbortController().signal,
+      stdoutClosed: more.deaf ?? new AbortController().signal,
       onInterrupt: (listener) => listen(() => listener()),
       onStop: listenToAll,
       exit: (code) => void test.exits.push(code),

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { main } from '../../src/cli/main.ts'
-import type { Rooms } from '../../src/cli/rooms.ts'
+import type { CliModules } from '../../src/cli/rooms.ts'
 import type { MarkRow } from '../../src/lab/marking/types.ts'
 import { runLabs } from '../../src/lab/suites/run-labs.ts'
 import { raft } from '../../src/modes/raft/raft.ts'
@@ -21,7 +21,7 @@ function written(text: string): string {
   return file
 }
 
-async function cli(argv: readonly string[], rooms: Partial<Rooms> = {}) {
+async function cli(argv: readonly string[], rooms: Partial<CliModules> = {}) {
   const test = testContext({ runLabs, indexPage: async (...all) => indexPage(...all), ...rooms })
   const code = await main(argv, test.context)
   return { code, stdout: test.stdout, stderr: test.stderr }
@@ -31,8 +31,8 @@ async function cli(argv: readonly string[], rooms: Partial<Rooms> = {}) {
 async function marked(students: readonly string[], flags: readonly string[] = [], file = fresh(), work = 'w'): Promise<string> {
   const same = { block: 'it', points: 1, of: 2, failed: null, prediction: '', seed: '7', result: 'same', runs: '' } as const
   const rows = students.map((student): MarkRow => ({ ...same, student, work: work + student }))
-  const markLabs: Rooms['markLabs'] = async (_, report) => {
-    for (const row of rows) report({ student: row.student, rows: [row], incidents: [], again: [], ms: 1 })
+  const markLabs: CliModules['markLabs'] = async (_, report) => {
+    for (const row of rows) report({ student: row.student, rows: [row], incidents: [], reproduceCommands: [], ms: 1 })
     return { rows, students: rows.length, code: 0, ms: 1 }
   }
   expect((await cli(['mark', 'a.md', '--key', 'k', '--csv', file, ...flags], { markLabs })).code).toBe(0)

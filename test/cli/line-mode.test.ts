@@ -8,7 +8,7 @@ function start(lines: readonly string[], lab: FakeLab, deaf = new AbortControlle
     yield* lines
   }
   const test = testContext({}, { attended })
-  const ended = runLineMode({ lab, lines: input(), context: test.context, locals: new Map(), deaf })
+  const ended = runLineMode({ lab, lines: input(), context: test.context, locals: new Map(), stdoutClosed: deaf })
   return { test, lab, ended }
 }
 

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { builtRooms } from '../../src/cli/built-rooms.ts'
+import { lazyModules } from '../../src/cli/built-rooms.ts'
 import { main } from '../../src/cli/main.ts'
 import { subcommands } from '../../src/cli/program.ts'
-import type { OpenRequest, Rooms, RunRequest } from '../../src/cli/rooms.ts'
+import type { CliModules, OpenLabRequest, RunCommandRequest } from '../../src/cli/rooms.ts'
 import { modes as allModes } from '../../src/modes/registry.ts'
 import type { RunResult } from '../../src/report/result.ts'
 import { failedBlock, run, suite } from '../report/example.ts'
@@ -16,27 +16,27 @@ import { testContext } from './context.ts'
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-cli-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-const modes: Rooms['modes'] = async () => [
+const modes: CliModules['modes'] = async () => [
   {
     name: 'raft',
-    settings: [{ name: 'pre-vote', kind: 'on-off', fallback: 'on', live: false, help: 'ask before standing' }],
+    settings: [{ name: 'pre-vote', kind: 'on-off', defaultValue: 'on', live: false, help: 'ask before standing' }],
     presets: { paper: {} },
     bugs: [{ name: 'double-vote', breaks: 'one vote a term', caughtBy: 'safety' }],
     operations: ['put', 'get'],
     subjects: [],
-    checks: [],
+    finalChecks: [],
   },
 ]
 
-async function cli(argv: readonly string[], rooms: Partial<Rooms> = {}, more: Parameters<typeof testContext>[1] = {}) {
+async function cli(argv: readonly string[], rooms: Partial<CliModules> = {}, more: Parameters<typeof testContext>[1] = {}) {
   const test = testContext({ modes, ...rooms }, more)
   const code = await main(argv, test.context)
   return { code, stdout: test.stdout, stderr: test.stderr }
 }
 
 function runner(result: RunResult) {
-  const requests: RunRequest[] = []
-  const runLabs: Rooms['runLabs'] = async (request, report) => {
+  const requests: RunCommandRequest[] = []
+  const runLabs: CliModules['runLabs'] = async (request, report) => {
     requests.push(request)
     for (const one of result.suites) report({ type: 'suite-end', result: one })
     return result
@@ -124,8 +124,8 @@ describe('help and version', () => {
 
 describe('the lab in a pipe', () => {
   it('gets mode, nodes, seed and settings, answers, and exits with the code of the script', async () => {
-    const requests: OpenRequest[] = []
-    const openLab: Rooms['openLab'] = async (request) => {
+    const requests: OpenLabRequest[] = []
+    const openLab: CliModules['openLab'] = async (request) => {
       requests.push(request)
       return new FakeLab({ 'get city': ok({ value: 'Oslo' }) })
     }
@@ -136,13 +136,14 @@ describe('the lab in a pipe', () => {
   })
 
   it('takes the last of several modes, and the flags of that one', async () => {
-    const openLab: Rooms['openLab'] = async () => new FakeLab({})
-    const rooms = { openLab, modes: builtRooms.modes ?? modes }
+    const openLab: CliModules['openLab'] = async () => new FakeLab({})
+    const rooms = { openLab, modes: lazyModules.modes ?? modes }
     expect(await cli(['--mode', 'raft', '--mode', 'dynamo', '--n', '3'], rooms)).toMatchObject({ code: 0, stderr: '' })
   })
 
   it('a lab that cannot start is one line and 3; a stack only on request', async () => {
-    const openLab: Rooms['openLab'] = () => Promise.reject(Object.assign(new Error('no UDP port on 127.0.0.1'), { code: 'EADDRINUSE' }))
+    const openLab: CliModules['openLab'] = () =>
+      Promise.reject(Object.assign(new Error('no UDP port on 127.0.0.1'), { code: 'EADDRINUSE' }))
     expect(await cli([], { openLab })).toEqual({ code: 3, stdout: '', stderr: 'splitbrain: no UDP port on 127.0.0.1\n' })
     expect((await cli([], { openLab }, { env: { SPLITBRAIN_DEBUG: '1' } })).stderr).toContain('    at ')
   })
@@ -213,7 +214,7 @@ describe('run', () => {
 
   it('a report that cannot be written after all is 3, and the result is still shown', async () => {
     const file = join(folder, 'taken.xml')
-    const runLabs: Rooms['runLabs'] = async (...all) => {
+    const runLabs: CliModules['runLabs'] = async (...all) => {
       mkdirSync(file)
       return runner(run(suite())).runLabs(...all)
     }
@@ -252,7 +253,8 @@ describe('run', () => {
 
   it('ctrl-c once aborts the run and lets it report, twice leaves at once', async () => {
     const result = run(suite({ cut: 'interrupted' }))
-    const runLabs: Rooms['runLabs'] = (_, __, signal) => new Promise((resolve) => signal.addEventListener('abort', () => resolve(result)))
+    const runLabs: CliModules['runLabs'] = (_, __, signal) =>
+      new Promise((resolve) => signal.addEventListener('abort', () => resolve(result)))
     const test = testContext({ runLabs })
     const ended = main(['run', 'labs'], test.context)
     await vi.waitFor(() => {
@@ -284,20 +286,20 @@ describe('labs, new, check', () => {
   const info = { file: 'labs/a.md', title: 'First leader', modes: ['raft'], tags: [], nodes: 5, steps: 3 }
 
   it('labs, run --list and run --check name what there is without running it', async () => {
-    const listLabs: Rooms['listLabs'] = async () => [info]
+    const listLabs: CliModules['listLabs'] = async () => [info]
     expect((await cli(['labs'], { listLabs })).stdout).toMatch(/^a {2}First leader {2}\[raft\]\n/)
     expect((await cli(['run', 'labs', '--list'], { listLabs })).stdout).toBe('labs/a.md  First leader  [raft]\n')
     expect((await cli(['run', 'labs', '--check'], { listLabs })).stdout).toBe('1 lab parsed, nothing wrong\n')
   })
 
   it('an escape sequence in a title is shown and never sent to the terminal', async () => {
-    const listLabs: Rooms['listLabs'] = async () => [{ ...info, title: 'First\x1b[2J leader' }]
+    const listLabs: CliModules['listLabs'] = async () => [{ ...info, title: 'First\x1b[2J leader' }]
     expect((await cli(['run', 'labs', '--list'], { listLabs })).stdout).toBe('labs/a.md  First\\x1b[2J leader  [raft]\n')
   })
 
   it('a bad lab is 2 with its file and line', async () => {
     const bad = Object.assign(new Error('labs/a.md:3: unknown key "nodse", did you mean nodes?'), { code: 'usage' })
-    const listLabs: Rooms['listLabs'] = () => Promise.reject(bad)
+    const listLabs: CliModules['listLabs'] = () => Promise.reject(bad)
     expect(await cli(['run', 'labs', '--check'], { listLabs })).toEqual({ code: 2, stdout: '', stderr: `splitbrain: ${bad.message}\n` })
   })
 
@@ -320,27 +322,27 @@ describe('labs, new, check', () => {
     ]
     const write = (lines: readonly object[]): void => writeFileSync(file, lines.map((one) => `${JSON.stringify(one)}\n`).join(''))
     write(events)
-    const stale = await cli(['check', file, '--model', 'kv'], builtRooms)
+    const stale = await cli(['check', file, '--model', 'kv'], lazyModules)
     expect(stale).toMatchObject({ code: 1, stderr: '' })
     expect(stale.stdout).toMatch(/^kv: invalid: /)
     write(events.slice(0, 2))
-    expect((await cli(['check', file, '--model', 'kv'], builtRooms)).code).toBe(0)
-    expect(await cli(['check', file, '--model', 'nothing-lots'], builtRooms)).toMatchObject({
+    expect((await cli(['check', file, '--model', 'kv'], lazyModules)).code).toBe(0)
+    expect(await cli(['check', file, '--model', 'nothing-lots'], lazyModules)).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('did you mean nothing-lost?'),
     })
-    expect((await cli(['check', join(folder, 'none.jsonl'), '--model', 'kv'], builtRooms)).code).toBe(2)
+    expect((await cli(['check', join(folder, 'none.jsonl'), '--model', 'kv'], lazyModules)).code).toBe(2)
     const told = events.map((one) => `${JSON.stringify(one)}\n`).join('')
-    expect((await cli(['check', '-', '--model', 'kv'], builtRooms, { stdin: told })).stdout).toBe(stale.stdout)
-    expect(await cli(['check', folder, '--model', 'kv'], builtRooms)).toMatchObject({ code: 0 })
+    expect((await cli(['check', '-', '--model', 'kv'], lazyModules, { stdin: told })).stdout).toBe(stale.stdout)
+    expect(await cli(['check', folder, '--model', 'kv'], lazyModules)).toMatchObject({ code: 0 })
     const nemesis = { process: 'nemesis', type: 'info', f: 'kill' }
     write([...events.slice(0, 2), nemesis])
-    expect(await cli(['check', file, '--model', 'kv'], builtRooms)).toMatchObject({
+    expect(await cli(['check', file, '--model', 'kv'], lazyModules)).toMatchObject({
       code: 0,
       stderr: 'note: not judged, as they are no operations: 1 line of nemesis\n',
     })
     writeFileSync(file, 'not json\n')
-    expect(await cli(['check', file, '--model', 'kv'], builtRooms)).toMatchObject({
+    expect(await cli(['check', file, '--model', 'kv'], lazyModules)).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('history.jsonl:1'),
     })

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { main } from '../../src/cli/main.ts'
-import type { Rooms } from '../../src/cli/rooms.ts'
+import type { CliModules } from '../../src/cli/rooms.ts'
 import type { MarkResult, StudentMarked } from '../../src/lab/marking/mark-labs.ts'
 import type { MarkRow } from '../../src/lab/marking/types.ts'
 import { testContext } from './context.ts'
@@ -26,13 +26,13 @@ const ADA = 'ada,crash,2,3,key.md:9: no,right: two,7,same,7: 2,w1,1\r\n'
 const BOB = 'bob,crash,3,3,,right: two,7,same,7: 2,w2,1\r\n'
 const CSV = HEAD + ADA + BOB
 const told: readonly StudentMarked[] = [
-  { student: 'ada', rows: rows.slice(0, 1), incidents: ['n1 died'], again: ['splitbrain run x/lab.md --seed 7'], ms: 1200 },
-  { student: 'bob', rows: rows.slice(1), incidents: [], again: ['splitbrain run y/lab.md --seed 7'], ms: 800 },
+  { student: 'ada', rows: rows.slice(0, 1), incidents: ['n1 died'], reproduceCommands: ['splitbrain run x/lab.md --seed 7'], ms: 1200 },
+  { student: 'bob', rows: rows.slice(1), incidents: [], reproduceCommands: ['splitbrain run y/lab.md --seed 7'], ms: 800 },
 ]
 
 async function cli(argv: readonly string[], result: Partial<MarkResult> = {}, meanwhile = (): void => {}) {
   const asked: unknown[] = []
-  const rooms: Partial<Rooms> = {
+  const rooms: Partial<CliModules> = {
     markLabs: async (request, report) => {
       asked.push(request)
       meanwhile()

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { Pages } from '../../src/cli/commands/pages.ts'
+import { ReportPageWriter } from '../../src/cli/commands/pages.ts'
 import { freshFolder, stillOpen } from '../lab/real-lab.ts'
 import { block, labText, run } from '../lab/runner.ts'
 
@@ -17,7 +17,7 @@ test('a run folder stays until its page is drawn, however many failed ones are k
     open = resolve
   })
   const drawn: boolean[] = []
-  const pages = new Pages(freshFolder(), async (folder) => {
+  const pages = new ReportPageWriter(freshFolder(), async (folder) => {
     await allRan
     drawn.push(existsSync(join(folder, 'events.jsonl')))
     return 0

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { plainFlags } from '../../src/cli/plain-flags.ts'
+import { normaliseDashes } from '../../src/cli/plain-flags.ts'
 
 it('dashes that a word processor made are those of a flag, and nothing else changes', () => {
-  expect(plainFlags(['run', '—check', '–-json=a—b', '–t', '--seed', '-j', 'a–b.md', '–5', '--', '—check'])).toEqual([
+  expect(normaliseDashes(['run', '—check', '–-json=a—b', '–t', '--seed', '-j', 'a–b.md', '–5', '--', '—check'])).toEqual([
     ...['run', '--check', '--json=a—b', '-t', '--seed', '-j', 'a–b.md', '–5', '--', '—check'],
   ])
 })

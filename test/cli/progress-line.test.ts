@@ -1,8 +1,8 @@
 /** The line that tells how far `run` and `mark` are: only for eyes, and nothing that is printed changes by it. */
 import { expect, test } from 'vitest'
 import { main } from '../../src/cli/main.ts'
-import { ProgressLine, timeLeft } from '../../src/cli/progress-line.ts'
-import type { Rooms } from '../../src/cli/rooms.ts'
+import { formatTimeLeft, ProgressLine } from '../../src/cli/progress-line.ts'
+import type { CliModules } from '../../src/cli/rooms.ts'
 import { testContext } from './context.ts'
 
 const ERASE = '\r\x1b[2K'
@@ -31,10 +31,10 @@ test('names what runs, counts what is done, makes way for what is printed, and i
 
 test('tells how long the others take, as soon as a few are done', () => {
   const minute = 60_000
-  expect(timeLeft(minute, 2, 100)).toBe('')
-  expect(timeLeft(minute, 10, 100)).toBe(', about 9 min left')
-  expect(timeLeft(minute, 9, 10)).toBe(', less than a minute left')
-  expect([timeLeft(minute, 10, 10), timeLeft(minute, 10, null)]).toEqual(['', ''])
+  expect(formatTimeLeft(minute, 2, 100)).toBe('')
+  expect(formatTimeLeft(minute, 10, 100)).toBe(', about 9 min left')
+  expect(formatTimeLeft(minute, 9, 10)).toBe(', less than a minute left')
+  expect([formatTimeLeft(minute, 10, 10), formatTimeLeft(minute, 10, null)]).toEqual(['', ''])
 })
 
 test('never wraps, since a row that did could not be erased', () => {
@@ -47,10 +47,10 @@ test('never wraps, since a row that did could not be erased', () => {
 
 test('marks are printed as they are without it; a pipe, CI and data on standard output have none', async () => {
   const marking = async (csv: string, more: Parameters<typeof testContext>[1]) => {
-    const rooms: Partial<Rooms> = {
+    const rooms: Partial<CliModules> = {
       markLabs: async (_request, report, _signal, begins) => {
         begins?.('ada', 1)
-        report({ student: 'ada', rows: [], incidents: ['n1 died'], again: [], ms: 5 })
+        report({ student: 'ada', rows: [], incidents: ['n1 died'], reproduceCommands: [], ms: 5 })
         return { rows: [], students: 1, code: 0, ms: 5 }
       },
     }

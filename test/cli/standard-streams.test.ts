@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { leaveScreen } from '../../src/cli/standard-streams.ts'
+import { flushAfterScreen } from '../../src/cli/standard-streams.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -11,13 +11,13 @@ test('the end of a full screen waits for its terminal, and for one that takes no
   const taken: string[] = []
   const reading = new Writable({ decodeStrings: false, write: (text, _, done) => done(void taken.push(text)) })
   reading.write('restored')
-  expect(await leaveScreen(context, reading, 130)).toBe(130)
+  expect(await flushAfterScreen(context, reading, 130)).toBe(130)
   expect(taken).toEqual(['restored', ''])
   await vi.runAllTimersAsync()
   expect(codes).toEqual([])
 
   const stopped = new Writable({ write: () => {} })
-  void leaveScreen(context, stopped, 143)
+  void flushAfterScreen(context, stopped, 143)
   await vi.runAllTimersAsync()
   expect(codes).toEqual([143])
 })

@@ -6,12 +6,12 @@ import fc from 'fast-check'
 import MarkdownIt from 'markdown-it'
 import { afterAll, describe, expect, it } from 'vitest'
 import { main } from '../../src/cli/main.ts'
-import type { Rooms } from '../../src/cli/rooms.ts'
+import type { CliModules } from '../../src/cli/rooms.ts'
 import { printable } from '../../src/lab/execute/text-width.ts'
 import { asPattern, matchAnswer } from '../../src/lab/language/match.ts'
-import { oneLine } from '../../src/lab/marking/types.ts'
+import { sanitiseLine } from '../../src/lab/marking/types.ts'
 import { escapeJsonControls } from '../../src/machine/control-characters.ts'
-import { stepSummary } from '../../src/report/github.ts'
+import { githubStepSummary } from '../../src/report/github.ts'
 import { escapeXml } from '../../src/report/junit.ts'
 import { escapeHtml, jsonInScript } from '../../src/report/page/html.ts'
 import { renderRow, span } from '../../src/ui/style.ts'
@@ -35,8 +35,8 @@ const OUTPUTS: Readonly<Record<string, (text: string) => string>> = {
   HTML: escapeHtml,
   'JSON in HTML': (text) => jsonInScript(text).source,
   XML: escapeXml,
-  marks: oneLine,
-  'the job summary': (title) => stepSummary(run(suite({ title }))),
+  marks: sanitiseLine,
+  'the job summary': (title) => githubStepSummary(run(suite({ title }))),
 }
 
 describe.each(Object.entries(OUTPUTS))('in %s', (_, output) => {
@@ -73,7 +73,7 @@ it('a title in the job summary is rendered as its own text', () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 6 }), (chosen) => {
       const title = chosen.join('')
-      const summary = stepSummary(run(suite({ title })))
+      const summary = githubStepSummary(run(suite({ title })))
       expect(markdown.render(summary)).toContain(`<td>${markdown.utils.escapeHtml(title)}</td>`)
       expect(summary).not.toMatch(/https:|www\./)
     }),
@@ -90,7 +90,7 @@ describe('in GitHub Actions', () => {
     const command = { line: 5, command: text, passed: false, expected: text, actual: text, lateMs: 0, ms: 1 }
     const cases = [block({ file: text, status: 'failed', heading: text, why: text, commands: [command] })]
     const result = run(suite({ file: text, title: text, reproduce: text, cases }))
-    const rooms: Partial<Rooms> = {
+    const rooms: Partial<CliModules> = {
       runLabs: async (_, report) => {
         for (const one of result.suites) report({ type: 'suite-end', result: one })
         return result

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { LoadCrew } from '../../src/client/load-crew.ts'
+import { LoadScheduler } from '../../src/client/load-crew.ts'
 import type { LoadPlan } from '../../src/client/types.ts'
 import { RunClock } from '../../src/history/clock.ts'
 import type { OperationResult } from '../../src/machine/contract.ts'
@@ -8,7 +8,7 @@ const PLAN: LoadPlan = { clients: ['l1', 'l2'], keys: 3, rate: 0, mix: { put: 1,
 const MS = 1_000_000
 
 interface Desk {
-  readonly crew: LoadCrew
+  readonly crew: LoadScheduler
   readonly asked: { readonly client: string; readonly id: number }[]
   /** The run's clock. */
   nowNs: number
@@ -18,7 +18,7 @@ interface Desk {
 function desk(plan: Partial<LoadPlan> = {}): Desk {
   const asked: { client: string; id: number }[] = []
   const clock = new RunClock(0n, () => BigInt(made.nowNs))
-  const crew = new LoadCrew({ plan: { ...PLAN, ...plan }, epoch: 1, clock })
+  const crew = new LoadScheduler({ plan: { ...PLAN, ...plan }, epoch: 1, clock })
   const made: Desk = {
     crew,
     asked,
@@ -36,7 +36,7 @@ function desk(plan: Partial<LoadPlan> = {}): Desk {
 test('a closed loop asks again as soon as it is answered, one at a time', () => {
   const { crew, asked, answer } = desk()
   crew.start()
-  crew.pace()
+  crew.issueDue()
   expect(asked.map(({ client }) => client)).toEqual(['l1', 'l2'])
   answer(1)
   expect(asked.map(({ client }) => client)).toEqual(['l1', 'l2', 'l2'])
@@ -66,7 +66,7 @@ test('a rate is kept, whoever is free', () => {
   let answered = 0
   for (let ms = 1; ms <= 1_000; ms++) {
     made.nowNs = ms * MS
-    made.crew.pace()
+    made.crew.issueDue()
     while (answered < made.asked.length) made.answer(answered++)
   }
   expect(made.asked.length).toBe(100)
@@ -78,8 +78,8 @@ test('a rate below one a second is kept too', () => {
   made.crew.start()
   for (let second = 1; second <= 60; second++) {
     made.nowNs = second * 1_000 * MS
-    made.crew.pace()
-    while (made.crew.busy) made.answer(made.asked.length - 1)
+    made.crew.issueDue()
+    while (made.crew.isBusy) made.answer(made.asked.length - 1)
   }
   expect(made.asked.length).toBe(30)
 })
@@ -88,11 +88,11 @@ test('after a minute without answers at most one second is made up for', () => {
   const made = desk({ rate: 100 })
   made.crew.start()
   made.nowNs = 60_000 * MS
-  made.crew.pace()
+  made.crew.issueDue()
   expect(made.asked.length).toBe(2)
   for (let i = 0; i < made.asked.length && i < 500; i++) {
     made.answer(i)
-    made.crew.pace()
+    made.crew.issueDue()
   }
   expect(made.asked.length).toBeLessThanOrEqual(101)
 })
@@ -101,10 +101,10 @@ test('a store that refuses at once is not hammered', () => {
   const made = desk({ clients: ['l1'] })
   made.crew.start()
   made.answer(0, { outcome: 'fail', code: 'no-leader' })
-  made.crew.pace()
+  made.crew.issueDue()
   expect(made.asked.length).toBe(1)
   made.nowNs = 11 * MS
-  made.crew.pace()
+  made.crew.issueDue()
   expect(made.asked.length).toBe(2)
 })
 
@@ -112,7 +112,7 @@ test('what is under way at the end is unknown, and no late answer changes that',
   const made = desk({ clients: ['l1'] })
   made.crew.start()
   made.crew.drain()
-  expect(made.crew.busy).toBe(true)
+  expect(made.crew.isBusy).toBe(true)
   made.crew.abandon('the load was stopped')
   made.answer(0)
   const { events, info, ok } = made.crew.report()

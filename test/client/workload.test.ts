@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest'
-import { type Choice, Workload, type WorkloadOptions } from '../../src/client/workload.ts'
+import { type GeneratedOperation, OperationGenerator, type OperationGeneratorOptions } from '../../src/client/workload.ts'
 
-const base: WorkloadOptions = { client: 'l1', keys: 3, mix: { put: 40, get: 50, cas: 10 }, seed: '7', epoch: 1 }
+const base: OperationGeneratorOptions = { client: 'l1', keys: 3, mix: { put: 40, get: 50, cas: 10 }, seed: '7', epoch: 1 }
 
-function choices(count: number, options: Partial<WorkloadOptions> = {}): Choice[] {
-  const workload = new Workload({ ...base, ...options })
+function choices(count: number, options: Partial<OperationGeneratorOptions> = {}): GeneratedOperation[] {
+  const workload = new OperationGenerator({ ...base, ...options })
   return Array.from({ length: count }, () => workload.next())
 }
 
-function written({ f, value }: Choice): string[] {
+function written({ f, value }: GeneratedOperation): string[] {
   if (f === 'cas') return value === null || typeof value === 'string' ? [] : [value[1] ?? '']
   return (f === 'put' || f === 'append') && typeof value === 'string' ? [value] : []
 }
@@ -59,26 +59,26 @@ test('numbers, lists and text live under keys of their own, and all are read', (
 })
 
 describe('a cas starts from', () => {
-  const only = (): Workload => new Workload({ ...base, keys: 1, mix: { cas: 1 } })
-  const old = (choice: Choice): unknown => (Array.isArray(choice.value) ? choice.value[0] : undefined)
+  const only = (): OperationGenerator => new OperationGenerator({ ...base, keys: 1, mix: { cas: 1 } })
+  const old = (choice: GeneratedOperation): unknown => (Array.isArray(choice.value) ? choice.value[0] : undefined)
 
   test('absence, then the value it wrote', () => {
     const workload = only()
     const first = workload.next()
     expect(old(first)).toBeNull()
-    workload.learn(first, { id: 1, outcome: 'ok', attempts: 1 })
+    workload.recordResult(first, { id: 1, outcome: 'ok', attempts: 1 })
     expect(old(workload.next())).toBe(written(first)[0])
   })
 
   test('what it met when it was refused', () => {
     const workload = only()
-    workload.learn(workload.next(), { id: 1, outcome: 'fail', code: 'conflict', was: 'theirs', attempts: 1 })
+    workload.recordResult(workload.next(), { id: 1, outcome: 'fail', code: 'conflict', was: 'theirs', attempts: 1 })
     expect(old(workload.next())).toBe('theirs')
   })
 
   test('not from a write whose outcome is unknown', () => {
     const workload = only()
-    workload.learn(workload.next(), { id: 1, outcome: 'info', code: 'timeout', attempts: 1 })
+    workload.recordResult(workload.next(), { id: 1, outcome: 'info', code: 'timeout', attempts: 1 })
     expect(old(workload.next())).toBeNull()
   })
 })

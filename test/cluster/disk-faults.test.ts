@@ -1,10 +1,10 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { cutPower, flipBit, keptLength, NothingSynced } from '../../src/cluster/disk-faults.ts'
+import { cutPower, flipBit, NothingSynced, survivingLength } from '../../src/cluster/disk-faults.ts'
 import { crc32 } from '../../src/host/crc32.ts'
-import { markPath, segmentFiles, segmentPath } from '../../src/host/segment-files.ts'
-import { seeded } from '../../src/machine/random.ts'
-import { encodeBatch, encodeMark } from '../../src/node/log-format.ts'
+import { listSegmentFiles, markPath, segmentPath } from '../../src/host/segment-files.ts'
+import { seededRandom } from '../../src/machine/random.ts'
+import { encodeBatch, encodeSyncMark } from '../../src/node/log-format.ts'
 import { DamagedStream, recoverStream } from '../../src/node/recovery.ts'
 import { scratchDir } from './toy.ts'
 
@@ -14,13 +14,13 @@ describe('how much survives a power cut', () => {
   const extent = { begin: 0, size: 400, mark: 100, ends: [50, 100, 180, 300, 400] }
 
   test('never less than was synced, and only whole batches', () => {
-    const kept = new Set(SEEDS.map((seed) => keptLength(extent, false, seeded(seed))))
+    const kept = new Set(SEEDS.map((seed) => survivingLength(extent, false, seededRandom(seed))))
     expect([...kept].sort((a, b) => a - b)).toEqual([100, 180, 300, 400])
   })
 
   test('torn cuts inside a batch, above the mark', () => {
     for (const seed of SEEDS) {
-      const kept = keptLength(extent, true, seeded(seed))
+      const kept = survivingLength(extent, true, seededRandom(seed))
       expect(kept).toBeGreaterThan(100)
       expect(kept).toBeLessThan(400)
       expect(extent.ends).not.toContain(kept)
@@ -29,19 +29,19 @@ describe('how much survives a power cut', () => {
 
   test('a batch still being written can be torn too', () => {
     const half = { begin: 0, size: 250, mark: 100, ends: [50, 100] }
-    const kept = SEEDS.map((seed) => keptLength(half, true, seeded(seed)))
+    const kept = SEEDS.map((seed) => survivingLength(half, true, seededRandom(seed)))
     expect(Math.min(...kept)).toBeGreaterThan(100)
     expect(Math.max(...kept)).toBeLessThan(250)
-    expect(SEEDS.every((seed) => keptLength(half, false, seeded(seed)) === 100)).toBe(true)
+    expect(SEEDS.every((seed) => survivingLength(half, false, seededRandom(seed)) === 100)).toBe(true)
   })
 
   test('all of it when all of it was synced', () => {
     const synced = { begin: 0, size: 400, mark: 400, ends: [50, 400] }
-    expect(SEEDS.every((seed) => keptLength(synced, true, seeded(seed)) === 400)).toBe(true)
+    expect(SEEDS.every((seed) => survivingLength(synced, true, seededRandom(seed)) === 400)).toBe(true)
   })
 
   test('the same seed cuts at the same byte', () => {
-    expect(keptLength(extent, true, seeded('a'))).toBe(keptLength(extent, true, seeded('a')))
+    expect(survivingLength(extent, true, seededRandom('a'))).toBe(survivingLength(extent, true, seededRandom('a')))
   })
 })
 
@@ -58,18 +58,18 @@ function disk(records: readonly string[], synced: number, perFile = records.leng
     previous = batch.crc
     if (i < synced) mark = offset
   }
-  writeFileSync(markPath(dir, 'log'), encodeMark(mark, crc32))
+  writeFileSync(markPath(dir, 'log'), encodeSyncMark(mark, crc32))
   return dir
 }
 
 function recovered(dir: string): string[] {
-  const segments = segmentFiles(dir, 'log').map(({ path, offset }) => ({ offset, bytes: readFileSync(path) }))
+  const segments = listSegmentFiles(dir, 'log').map(({ path, offset }) => ({ offset, bytes: readFileSync(path) }))
   const { records } = recoverStream('log', { segments, mark: readFileSync(markPath(dir, 'log')) }, crc32)
   return records.map((record) => Buffer.from(record).toString())
 }
 
 function sizeOf(dir: string): number {
-  return segmentFiles(dir, 'log').reduce((sum, { size }) => sum + size, 0)
+  return listSegmentFiles(dir, 'log').reduce((sum, { size }) => sum + size, 0)
 }
 
 describe.each([4, 1])('on a real log of %i batches a file', (perFile) => {
@@ -77,7 +77,7 @@ describe.each([4, 1])('on a real log of %i batches a file', (perFile) => {
     for (const seed of SEEDS.slice(0, 40)) {
       const dir = disk(['a', 'b', 'c', 'd'], 2, perFile)
       const before = sizeOf(dir)
-      const loss = cutPower('n1', dir, torn, seeded(seed))
+      const loss = cutPower('n1', dir, torn, seededRandom(seed))
       expect(recovered(dir).slice(0, 2)).toEqual(['a', 'b'])
       expect(loss).toEqual({ node: 'n1', writtenBytes: before, lostBytes: before - sizeOf(dir) })
     }
@@ -86,7 +86,7 @@ describe.each([4, 1])('on a real log of %i batches a file', (perFile) => {
   test('some seeds lose what was not synced', () => {
     const lengths = SEEDS.slice(0, 40).map((seed) => {
       const dir = disk(['a', 'b', 'c', 'd'], 2, perFile)
-      cutPower('n1', dir, false, seeded(seed))
+      cutPower('n1', dir, false, seededRandom(seed))
       return recovered(dir).length
     })
     expect(new Set(lengths)).toEqual(new Set([2, 3, 4]))
@@ -95,7 +95,7 @@ describe.each([4, 1])('on a real log of %i batches a file', (perFile) => {
   test('a flipped bit is damage, whichever bit it is', () => {
     for (const seed of SEEDS.slice(0, 60)) {
       const dir = disk(['alpha', 'beta', 'gamma'], 3, perFile)
-      flipBit('n1', dir, seeded(seed))
+      flipBit('n1', dir, seededRandom(seed))
       expect(() => recovered(dir)).toThrow(DamagedStream)
     }
   })
@@ -103,6 +103,6 @@ describe.each([4, 1])('on a real log of %i batches a file', (perFile) => {
 
 test('a disk that holds nothing cannot be flipped, and loses nothing', () => {
   const dir = scratchDir()
-  expect(() => flipBit('n1', dir, seeded(1))).toThrow(NothingSynced)
-  expect(cutPower('n1', dir, true, seeded(1))).toEqual({ node: 'n1', writtenBytes: 0, lostBytes: 0 })
+  expect(() => flipBit('n1', dir, seededRandom(1))).toThrow(NothingSynced)
+  expect(cutPower('n1', dir, true, seededRandom(1))).toEqual({ node: 'n1', writtenBytes: 0, lostBytes: 0 })
 })

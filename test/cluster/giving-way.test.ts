@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { afterEach, describe, expect, test } from 'vitest'
-import { GivingWay, nicenessOf } from '../../src/cluster/giving-way.ts'
+import { NodePriorities, nicenessOf } from '../../src/cluster/giving-way.ts'
 import { type Started, start } from '../start.ts'
 import { until } from './until.ts'
 
@@ -38,17 +38,17 @@ describe('a process that gives way', () => {
 
   test('is as nice as its cluster is large', () => {
     const pid = spawned()
-    new GivingWay(100).add(pid)
+    new NodePriorities(100).add(pid)
     expect(getPriority(pid)).toBe(nicenessOf(100, 12))
   })
 
   test('of a small cluster stays as it is until the lab stood still; then it weighs less, and so do those that come', () => {
     const pid = spawned()
     const before = getPriority(pid)
-    const givingWay = new GivingWay(5)
+    const givingWay = new NodePriorities(5)
     givingWay.add(pid)
     expect(getPriority(pid)).toBe(before)
-    givingWay.further([pid])
+    givingWay.lowerFurther([pid])
     expect(getPriority(pid)).toBe(nicenessOf(5, 1))
     const later = spawned()
     givingWay.add(later)
@@ -58,7 +58,7 @@ describe('a process that gives way', () => {
 
   test.skipIf(sessionOf(process.pid) === null)('takes its session along, where the system weighs sessions', async () => {
     const pid = spawned()
-    new GivingWay(100).add(pid)
+    new NodePriorities(100).add(pid)
     await until('the session gives way', () => sessionOf(pid)?.endsWith(`nice ${nicenessOf(100, 12)}`) === true)
   })
 
@@ -67,7 +67,7 @@ describe('a process that gives way', () => {
     const ended = new Promise((resolve) => child?.once('exit', resolve))
     child?.kill('SIGKILL')
     await ended
-    expect(() => new GivingWay(100).add(pid)).not.toThrow()
+    expect(() => new NodePriorities(100).add(pid)).not.toThrow()
   })
 })
 

@@ -3,10 +3,10 @@ import { onTestFinished } from 'vitest'
 import { openClient } from '../../src/client/client.ts'
 import type { Client } from '../../src/client/types.ts'
 import { Cluster } from '../../src/cluster/cluster.ts'
-import { type HealthEvent, type HealthOptions, HealthWatch } from '../../src/cluster/health.ts'
+import { type HealthEvent, HealthMonitor, type HealthOptions } from '../../src/cluster/health.ts'
 import type { ClusterEvent, ClusterOptions } from '../../src/cluster/types.ts'
 import { RunClock } from '../../src/history/clock.ts'
-import type { Request } from '../../src/history/types.ts'
+import type { OperationRequest } from '../../src/history/types.ts'
 import type { Mode, Settings } from '../../src/modes/mode.ts'
 import { findMode } from '../../src/modes/registry.ts'
 import { NetworkPlan } from '../../src/net/plan.ts'
@@ -32,7 +32,10 @@ export const RUN_ID = 4711
 export async function openReal(nodes: number, changes: Partial<ClusterOptions> = {}): Promise<Real> {
   const mode = findMode('raft')
   if (mode === null) throw new Error('raft is not registered')
-  const settings = { ...Object.fromEntries(mode.settings.map(({ name, fallback }) => [name, fallback])), ...mode.presets.fast }
+  const settings = {
+    ...Object.fromEntries(mode.settings.map(({ name, defaultValue: fallback }) => [name, fallback])),
+    ...mode.presets.fast,
+  }
   const clock = new RunClock()
   const shim = startShim({ seed: '7', startNs: clock.startNs })
   onTestFinished(() => shim.close())
@@ -61,11 +64,11 @@ export async function openReal(nodes: number, changes: Partial<ClusterOptions> =
   }
 }
 
-export function put(key: string, value: string, timeoutMs = 10_000): Request {
+export function put(key: string, value: string, timeoutMs = 10_000): OperationRequest {
   return { f: 'put', key, value, timeoutMs }
 }
 
-export function get(key: string, timeoutMs = 10_000): Request {
+export function get(key: string, timeoutMs = 10_000): OperationRequest {
   return { f: 'get', key, value: null, timeoutMs }
 }
 
@@ -82,9 +85,9 @@ export async function leading({ mode, cluster }: Real): Promise<{ readonly leade
 }
 
 /** Health as the lab sees it, told into `events`. */
-export async function watch(real: Real, events: HealthEvent[], changes: Partial<HealthOptions> = {}): Promise<HealthWatch> {
+export async function watch(real: Real, events: HealthEvent[], changes: Partial<HealthOptions> = {}): Promise<HealthMonitor> {
   const { mode, settings, clock, cluster, plan } = real
-  const health = await HealthWatch.open({
+  const health = await HealthMonitor.open({
     mode,
     settings,
     seed: '7',

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest'
-import { Ribbon } from '../../src/cluster/ribbon.ts'
+import { HealthTimeline } from '../../src/cluster/ribbon.ts'
 
 const S = 1_000_000_000
 
-function ribbon(...stretches: readonly (readonly ['healthy' | 'degraded' | 'unhealthy', number])[]): Ribbon {
-  const made = new Ribbon()
+function ribbon(...stretches: readonly (readonly ['healthy' | 'degraded' | 'unhealthy', number])[]): HealthTimeline {
+  const made = new HealthTimeline()
   for (const [state, seconds] of stretches) made.push(state, seconds * S)
   return made
 }
 
-function text(made: Ribbon, sinceNs: number, nowNs: number): string {
+function text(made: HealthTimeline, sinceNs: number, nowNs: number): string {
   return made
     .since(sinceNs, nowNs)
     .map(({ state, fromNs, toNs }) => `${state} ${((toNs - fromNs) / S).toFixed(1)}s`)

@@ -23,11 +23,11 @@ export const TOY_MODE: Mode = {
   operations: ['get'],
   createNode: () => machine,
   createClient: () => machine,
-  predict: () => ({ state: 'healthy', uncertain: false, spare: 0, why: 'toy' }),
+  predictHealth: () => ({ state: 'healthy', uncertain: false, spare: 0, why: 'toy' }),
   subjects: [],
   summarize: () => ({ leader: null, term: null, concern: { kind: 'unclear', why: 'nobody leads now' } }),
-  describe: () => null,
-  checks: [],
+  describeEvent: () => null,
+  finalChecks: [],
 }
 
 /** Says what it was told, in order. */

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { processStarter } from '../../src/cluster/start-process.ts'
-import { Watchdog } from '../../src/cluster/watchdog.ts'
+import { OrphanWatchdog } from '../../src/cluster/watchdog.ts'
 import { isAlive, until } from './until.ts'
 
 const start = await processStarter()
@@ -13,7 +13,7 @@ function sleeper(): number {
 }
 
 test('closing kills what is listed, a stopped process too, and leaves what was taken off the list', async () => {
-  const watchdog = new Watchdog(start, () => {})
+  const watchdog = new OrphanWatchdog(start, () => {})
   const [running, stopped, removed] = [sleeper(), sleeper(), sleeper()]
   for (const pid of [running, stopped, removed]) watchdog.add(pid)
   process.kill(stopped, 'SIGSTOP')
@@ -24,7 +24,7 @@ test('closing kills what is listed, a stopped process too, and leaves what was t
 })
 
 test('a pid that contains another pid is not mistaken for it', async () => {
-  const watchdog = new Watchdog(start, () => {})
+  const watchdog = new OrphanWatchdog(start, () => {})
   const kept = sleeper()
   watchdog.add(kept)
   watchdog.remove(Number(String(kept).slice(0, -1)))
@@ -36,7 +36,7 @@ test('a pid that contains another pid is not mistaken for it', async () => {
 
 test('signals that end a shell leave it alone', async () => {
   const lost: string[] = []
-  const watchdog = new Watchdog(start, (why) => lost.push(why))
+  const watchdog = new OrphanWatchdog(start, (why) => lost.push(why))
   const pid = watchdog.pid ?? 0
   const child = sleeper()
   watchdog.add(child)
@@ -51,7 +51,7 @@ test('signals that end a shell leave it alone', async () => {
 
 test('a watchdog that was killed is replaced and knows every pid again', async () => {
   const lost: string[] = []
-  const watchdog = new Watchdog(start, (why) => lost.push(why))
+  const watchdog = new OrphanWatchdog(start, (why) => lost.push(why))
   const before = sleeper()
   watchdog.add(before)
   const first = watchdog.pid ?? 0

@@ -4,10 +4,10 @@ import { createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { attach } from '../../src/dashboard/attachment.ts'
-import { parseTarget, type Target } from '../../src/dashboard/finding.ts'
-import { Follower } from '../../src/dashboard/follower.ts'
-import { LineSplitter } from '../../src/dashboard/line-splitter.ts'
+import { attachToLab } from '../../src/dashboard/attachment.ts'
+import { type LabTarget, parseLabTarget } from '../../src/dashboard/finding.ts'
+import { LabWatcher } from '../../src/dashboard/follower.ts'
+import { BoundedLineSplitter } from '../../src/dashboard/line-splitter.ts'
 import { AttachServer } from '../../src/lab/attach/server.ts'
 import { scene } from './scenes.ts'
 
@@ -31,8 +31,8 @@ async function lab(name: string): Promise<AttachServer> {
   return server
 }
 
-function following(target: Target = { kind: 'newest' }): Follower {
-  const follower = new Follower({ folder, target, now: () => 0, changed: () => {} })
+function following(target: LabTarget = { kind: 'newest' }): LabWatcher {
+  const follower = new LabWatcher({ folder, target, now: () => 0, changed: () => {} })
   closers.push(() => follower.close())
   return follower
 }
@@ -49,7 +49,7 @@ async function fake(path: string, greet: (socket: Socket) => void): Promise<Serv
   return server
 }
 
-const target = (text: string): Target => parseTarget(text) ?? { kind: 'newest' }
+const target = (text: string): LabTarget => parseLabTarget(text) ?? { kind: 'newest' }
 const hello = (more: object): string =>
   `${JSON.stringify({ type: 'hello', protocol: 1, version: '9.9.9', pid: 1, mode: 'raft', nodes: 3, seed: '7', folder: '', startedAt: '', ...more })}\n`
 
@@ -58,7 +58,7 @@ describe('a follower', () => {
     await lab('old')
     const fresh = await lab('new')
     const follower = following()
-    expect(await follower.find()).toBeNull()
+    expect(await follower.connect()).toBeNull()
     await vi.waitFor(() => expect(follower.view.snapshot?.folder).toBe('new'), SEEN_WITHIN)
     fresh.close()
     await vi.waitFor(() => expect(follower.view).toMatchObject({ phase: 'attached', snapshot: { folder: 'old' } }), SEEN_WITHIN)
@@ -67,7 +67,7 @@ describe('a follower', () => {
   it('keeps the last picture of a lab that has ended, says so, and comes to the next', async () => {
     const first = await lab('first')
     const follower = following()
-    await follower.find()
+    await follower.connect()
     await vi.waitFor(() => expect(follower.view.snapshot).not.toBeNull(), SEEN_WITHIN)
     first.close()
     await vi.waitFor(() => expect(follower.view.phase).toBe('waiting'), SEEN_WITHIN)
@@ -86,7 +86,7 @@ describe('a follower', () => {
       setTimeout(() => socket.destroy(), 20)
     })
     const follower = following(target(path))
-    expect(await follower.find()).toBeNull()
+    expect(await follower.connect()).toBeNull()
     await vi.waitFor(() => expect(follower.view.note).toBe('lab 4242 is gone; waiting for the next'), SEEN_WITHIN)
   })
 
@@ -94,27 +94,27 @@ describe('a follower', () => {
     const first = await lab('first')
     await lab('second')
     const follower = following(target(first.command.replace(/^.*--lab /, '')))
-    expect(await follower.find()).toBeNull()
+    expect(await follower.connect()).toBeNull()
     await vi.waitFor(() => expect(follower.view.snapshot?.folder).toBe('first'), SEEN_WITHIN)
   })
 
   it('says in one line why there is none', async () => {
-    expect(await following().find()).toMatch(/^no lab is running; start one with splitbrain/)
-    expect(await following(target('4194303')).find()).toBe('no lab of process 4194303 is running')
-    expect(await following(target('./nothing.sock')).find()).toMatch(/^nobody answers at \.\/nothing\.sock \(ENOENT\)$/)
+    expect(await following().connect()).toMatch(/^no lab is running; start one with splitbrain/)
+    expect(await following(target('4194303')).connect()).toBe('no lab of process 4194303 is running')
+    expect(await following(target('./nothing.sock')).connect()).toMatch(/^nobody answers at \.\/nothing\.sock \(ENOENT\)$/)
   })
 
   it('removes the socket of a lab whose process number another program has now', async () => {
     const stale = join(folder, `${process.pid}-800.sock`)
     writeFileSync(stale, '')
-    expect(await following().find()).toMatch(/ECONNREFUSED/)
+    expect(await following().connect()).toMatch(/ECONNREFUSED/)
     expect(existsSync(stale)).toBe(false)
   })
 
   it('leaves a file alone that somebody took for a lab', async () => {
     const lesson = join(folder, 'lesson.md')
     writeFileSync(lesson, '# My lesson')
-    expect(await following(target(lesson)).find()).toMatch(/^nobody answers at /)
+    expect(await following(target(lesson)).connect()).toMatch(/^nobody answers at /)
     expect(existsSync(lesson)).toBe(true)
   })
 
@@ -122,7 +122,7 @@ describe('a follower', () => {
     await lab('awake')
     await fake(join(folder, `${process.pid}-901.sock`), () => {})
     const follower = following()
-    expect(await follower.find()).toBeNull()
+    expect(await follower.connect()).toBeNull()
     await vi.waitFor(() => expect(follower.view.snapshot?.folder).toBe('awake'), SEEN_WITHIN)
   })
 })
@@ -133,7 +133,7 @@ describe('an attachment', () => {
   it('refuses a lab of another protocol, naming both', async () => {
     const path = join(folder, 'other.sock')
     await fake(path, (socket) => socket.write(hello({ protocol: 2, pid: 77 })))
-    expect(await attach(path, deaf)).toEqual({
+    expect(await attachToLab(path, deaf)).toEqual({
       kind: 'refused',
       why: 'lab 77 is splitbrain 9.9.9, which speaks protocol 2; this top speaks 1',
     })
@@ -142,19 +142,19 @@ describe('an attachment', () => {
   it('gives up on what says nothing', async () => {
     const path = join(folder, 'mute.sock')
     await fake(path, () => {})
-    expect(await attach(path, deaf, 50)).toEqual({ kind: 'refused', why: 'the lab does not answer; is it stopped?' })
+    expect(await attachToLab(path, deaf, 50)).toEqual({ kind: 'refused', why: 'the lab does not answer; is it stopped?' })
   })
 
   it('gives up on a line without end', async () => {
     const path = join(folder, 'long.sock')
     await fake(path, (socket) => socket.write('x'.repeat(2_000_000)))
-    expect(await attach(path, deaf)).toMatchObject({ kind: 'refused', why: expect.stringMatching(/^a line of more than/) })
+    expect(await attachToLab(path, deaf)).toMatchObject({ kind: 'refused', why: expect.stringMatching(/^a line of more than/) })
   })
 
   it('passes over lines it does not know', async () => {
     const path = join(folder, 'later.sock')
     await fake(path, (socket) => socket.write(`nonsense\n{"type":"later"}\nnull\n${hello({})}`))
-    const outcome = await attach(path, deaf)
+    const outcome = await attachToLab(path, deaf)
     expect(outcome.kind).toBe('attached')
     if (outcome.kind === 'attached') outcome.close()
   })
@@ -162,12 +162,12 @@ describe('an attachment', () => {
 
 describe('--lab', () => {
   it('is a process, a lab of a process, or a path', () => {
-    expect(parseTarget(undefined)).toEqual({ kind: 'newest' })
-    expect(parseTarget('123')).toEqual({ kind: 'lab', pid: 123, number: null })
-    expect(parseTarget('123-2')).toEqual({ kind: 'lab', pid: 123, number: 2 })
-    expect(parseTarget('x.sock')).toEqual({ kind: 'socket', path: 'x.sock' })
-    expect(parseTarget('newest')).toBeNull()
-    expect(parseTarget('')).toBeNull()
+    expect(parseLabTarget(undefined)).toEqual({ kind: 'newest' })
+    expect(parseLabTarget('123')).toEqual({ kind: 'lab', pid: 123, number: null })
+    expect(parseLabTarget('123-2')).toEqual({ kind: 'lab', pid: 123, number: 2 })
+    expect(parseLabTarget('x.sock')).toEqual({ kind: 'socket', path: 'x.sock' })
+    expect(parseLabTarget('newest')).toBeNull()
+    expect(parseLabTarget('')).toBeNull()
   })
 })
 
@@ -175,9 +175,9 @@ describe('lines', () => {
   it('come whole, however the stream is cut', () => {
     const text = 'one\ntwo\n\nthree\nfour'
     for (let size = 1; size <= text.length; size++) {
-      const splitter = new LineSplitter(100)
+      const splitter = new BoundedLineSplitter(100)
       const lines: string[] = []
-      for (let at = 0; at < text.length; at += size) lines.push(...splitter.take(text.slice(at, at + size)))
+      for (let at = 0; at < text.length; at += size) lines.push(...splitter.feed(text.slice(at, at + size)))
       expect(lines).toEqual(['one', 'two', '', 'three'])
     }
   })

@@ -1,8 +1,8 @@
 /** Scenes as a lab would have them, whole or as large as they get. */
 
-import type { Picture } from '../../src/lab/attach/protocol.ts'
-import { pictureOf } from '../../src/lab/attach/snapshot.ts'
-import { emptyScene, type NodeScene, type Scene, type TempoPoint } from '../../src/stream/scene.ts'
+import type { DashboardScene } from '../../src/lab/attach/protocol.ts'
+import { dashboardSceneOf } from '../../src/lab/attach/snapshot.ts'
+import { emptyScene, type NodeScene, type Scene, type ThroughputPoint } from '../../src/stream/scene.ts'
 
 const SECOND_NS = 1_000_000_000
 
@@ -24,7 +24,7 @@ export function node(id: string, more: Partial<NodeScene> = {}): NodeScene {
   }
 }
 
-export function tempo(atNs: number, more: Partial<TempoPoint> = {}): TempoPoint {
+export function tempo(atNs: number, more: Partial<ThroughputPoint> = {}): ThroughputPoint {
   const point = { atNs, ms: 500, ok: 50, fail: 0, info: 0, p50Ms: 4, p99Ms: 9 }
   return { ...point, sent: { append: 100, heartbeat: 20 }, ...more }
 }
@@ -60,8 +60,8 @@ export const scene: Scene = {
   faultCount: 1,
 }
 
-export function picture(more: Partial<Scene> = {}): Picture {
-  return pictureOf({ ...scene, ...more }, 0)
+export function picture(more: Partial<Scene> = {}): DashboardScene {
+  return dashboardSceneOf({ ...scene, ...more }, 0)
 }
 
 /** Everything as long as it gets, over half an hour. */

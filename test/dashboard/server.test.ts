@@ -5,10 +5,10 @@ import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { attach } from '../../src/dashboard/attachment.ts'
-import { openDashboard } from '../../src/lab/attach/dashboard.ts'
-import type { LabLine, Snapshot } from '../../src/lab/attach/protocol.ts'
-import { type Attachable, AttachServer } from '../../src/lab/attach/server.ts'
+import { attachToLab } from '../../src/dashboard/attachment.ts'
+import { openDashboardEndpoint } from '../../src/lab/attach/dashboard.ts'
+import type { AttachMessage, AttachSnapshot } from '../../src/lab/attach/protocol.ts'
+import { type AttachableLab, AttachServer } from '../../src/lab/attach/server.ts'
 import { liveSockets } from '../../src/lab/attach/sockets.ts'
 import { start } from '../start.ts'
 import { fullScene, scene } from './scenes.ts'
@@ -30,7 +30,7 @@ afterEach(() => {
   rmSync(join(folder, '..'), { recursive: true })
 })
 
-function lab(more: Partial<Attachable> = {}): Attachable {
+function lab(more: Partial<AttachableLab> = {}): AttachableLab {
   return { scene, folder: '/runs/a', setup: { mode: 'raft', nodes: 3, seed: '7' }, nowNs: () => 0, ...more }
 }
 
@@ -40,7 +40,7 @@ async function opened(attachable = lab()): Promise<AttachServer> {
   return server
 }
 
-async function reader(path: string): Promise<{ readonly socket: Socket; lines(): readonly LabLine[] }> {
+async function reader(path: string): Promise<{ readonly socket: Socket; lines(): readonly AttachMessage[] }> {
   const socket = connect(path).setEncoding('utf8')
   sockets.push(socket)
   let text = ''
@@ -58,7 +58,7 @@ async function reader(path: string): Promise<{ readonly socket: Socket; lines():
   }
 }
 
-const types = (lines: readonly LabLine[]): readonly string[] => lines.map(({ type }) => type)
+const types = (lines: readonly AttachMessage[]): readonly string[] => lines.map(({ type }) => type)
 
 describe('a lab that is watched', () => {
   it('says first who it is, in the first protocol, then whole snapshots', async () => {
@@ -90,7 +90,7 @@ describe('a lab that is watched', () => {
 
   it('looks at nothing while nobody is attached', async () => {
     let looks = 0
-    const counting: Attachable = {
+    const counting: AttachableLab = {
       ...lab(),
       get scene() {
         looks += 1
@@ -104,8 +104,8 @@ describe('a lab that is watched', () => {
     const seen = (await reader(path)).lines
     await vi.waitFor(() => expect(seen().length).toBeGreaterThan(1), LINES_WITHIN)
     // One look a snapshot, and none in between: the first reader's timer went with it.
-    expect(looks).toBeGreaterThanOrEqual((seen()[1] as Snapshot).seq)
-    expect(looks).toBeLessThanOrEqual((seen().at(-1) as Snapshot).seq + 1)
+    expect(looks).toBeGreaterThanOrEqual((seen()[1] as AttachSnapshot).seq)
+    expect(looks).toBeLessThanOrEqual((seen().at(-1) as AttachSnapshot).seq + 1)
   })
 
   it('leaves out a reader that does not read, and gives it the newest when it does', async () => {
@@ -114,7 +114,7 @@ describe('a lab that is watched', () => {
     slow.socket.pause()
     await vi.waitFor(() => expect(quick.lines().length).toBeGreaterThan(14), { timeout: 20_000, interval: 50 })
     slow.socket.resume()
-    const newest = (quick.lines().at(-1) as Snapshot).seq
+    const newest = (quick.lines().at(-1) as AttachSnapshot).seq
     await vi.waitFor(() => expect(slow.lines().some((line) => line.type === 'snapshot' && line.seq >= newest)).toBe(true), LINES_WITHIN)
     expect(slow.lines().length).toBeLessThan(quick.lines().length)
   })
@@ -164,10 +164,10 @@ describe('the folder of sockets', () => {
   })
 
   it('may be too deep for a socket: Linux finds it all the same', async () => {
-    const dashboard = await openDashboard(lab(), join(folder, 'd'.repeat(100)))
+    const dashboard = await openDashboardEndpoint(lab(), join(folder, 'd'.repeat(100)))
     const [socket] = liveSockets(join(folder, 'd'.repeat(100)))
     const heard: string[] = []
-    const attached = await attach(socket?.path ?? '', { hello: ({ mode }) => heard.push(mode), snapshot: () => {}, ended: () => {} })
+    const attached = await attachToLab(socket?.path ?? '', { hello: ({ mode }) => heard.push(mode), snapshot: () => {}, ended: () => {} })
     expect([dashboard.words, attached.kind, heard]).toEqual([`${dashboard.command} (in another terminal)`, 'attached', ['raft']])
     if (attached.kind === 'attached') attached.close()
     dashboard.close()
@@ -182,13 +182,13 @@ describe('the folder of sockets', () => {
     await opened()
     expect([existsSync(theirs), existsSync(forgotten)]).toEqual([true, false])
     expect(liveSockets(folder).map(({ path }) => path)).not.toContain(theirs)
-    expect(await attach(theirs, { hello: () => {}, snapshot: () => {}, ended: () => {} })).toMatchObject({ kind: 'refused' })
+    expect(await attachToLab(theirs, { hello: () => {}, snapshot: () => {}, ended: () => {} })).toMatchObject({ kind: 'refused' })
     expect(existsSync(theirs)).toBe(true)
   })
 
   it('may be no folder at all', async () => {
     const file = join(folder, '..', 'file')
     writeFileSync(file, '')
-    expect((await openDashboard(lab(), join(file, 'labs'))).words).toMatch(/^none: /)
+    expect((await openDashboardEndpoint(lab(), join(file, 'labs'))).words).toMatch(/^none: /)
   })
 })

@@ -1,7 +1,7 @@
 /** What of a scene is sent, and that it always fits. */
 import { describe, expect, it } from 'vitest'
-import { MOST_SNAPSHOT_BYTES, parseLabLine } from '../../src/lab/attach/protocol.ts'
-import { pictureOf, snapshotLine } from '../../src/lab/attach/snapshot.ts'
+import { MAX_SNAPSHOT_BYTES, parseAttachMessage } from '../../src/lab/attach/protocol.ts'
+import { dashboardSceneOf, snapshotLine } from '../../src/lab/attach/snapshot.ts'
 import { fullScene, node, picture, scene, tempo } from './scenes.ts'
 
 const about = { seq: 4, folder: '/runs/a', nowNs: 0 }
@@ -10,18 +10,18 @@ describe('a snapshot', () => {
   it('is one line that reads back as it was', () => {
     const line = snapshotLine(scene, about)
     expect(line.indexOf('\n')).toBe(line.length - 1)
-    expect(parseLabLine(line)).toEqual({ type: 'snapshot', seq: 4, folder: '/runs/a', picture: picture() })
+    expect(parseAttachMessage(line)).toEqual({ type: 'snapshot', seq: 4, folder: '/runs/a', picture: picture() })
   })
 
   it('stays under 64 kB with 25 nodes after half an hour, and shows all of them', () => {
     const line = snapshotLine(fullScene(25), about)
-    expect(Buffer.byteLength(line)).toBeLessThanOrEqual(MOST_SNAPSHOT_BYTES)
+    expect(Buffer.byteLength(line)).toBeLessThanOrEqual(MAX_SNAPSHOT_BYTES)
     expect(JSON.parse(line).picture.nodes).toHaveLength(25)
   })
 
   it('of a hundred nodes gives up old points before it grows', () => {
     const line = snapshotLine(fullScene(100), about)
-    expect(Buffer.byteLength(line)).toBeLessThanOrEqual(MOST_SNAPSHOT_BYTES)
+    expect(Buffer.byteLength(line)).toBeLessThanOrEqual(MAX_SNAPSHOT_BYTES)
     const tempoTimes = JSON.parse(line).picture.tempo.map((point: { atNs: number }) => point.atNs)
     expect(tempoTimes.at(-1)).toBe(fullScene(100).tempo.at(-1)?.atNs)
   })
@@ -32,7 +32,7 @@ describe('a snapshot', () => {
     for (const more of [{}, trouble]) {
       const { nodes } = fullScene(100)
       const line = snapshotLine({ ...fullScene(100), nodes: nodes.map((one) => ({ ...one, ...more })) }, about)
-      expect(Buffer.byteLength(line)).toBeLessThanOrEqual(MOST_SNAPSHOT_BYTES)
+      expect(Buffer.byteLength(line)).toBeLessThanOrEqual(MAX_SNAPSHOT_BYTES)
       expect(JSON.parse(line).picture.nodes.map(({ id }: { id: string }) => id)).toEqual(nodes.map(({ id }) => id))
     }
     expect(JSON.parse(snapshotLine(fullScene(100), about)).picture.nodes[99].facts).toHaveLength(6)
@@ -40,7 +40,7 @@ describe('a snapshot', () => {
 
   it('counts bytes, not characters', () => {
     const faults = Array.from({ length: 200 }, () => '€'.repeat(400))
-    expect(Buffer.byteLength(snapshotLine({ ...fullScene(25), faults }, about))).toBeLessThanOrEqual(MOST_SNAPSHOT_BYTES)
+    expect(Buffer.byteLength(snapshotLine({ ...fullScene(25), faults }, about))).toBeLessThanOrEqual(MAX_SNAPSHOT_BYTES)
   })
 
   it('says how many faults it left out', () => {
@@ -57,8 +57,8 @@ describe('a snapshot', () => {
   })
 
   it('has the clock of the lab where no event has come for a while', () => {
-    expect(pictureOf(scene, 12e9).nowNs).toBe(12e9)
-    expect(pictureOf(scene, 1e9).nowNs).toBe(scene.nowNs)
+    expect(dashboardSceneOf(scene, 12e9).nowNs).toBe(12e9)
+    expect(dashboardSceneOf(scene, 1e9).nowNs).toBe(scene.nowNs)
   })
 })
 

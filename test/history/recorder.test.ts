@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest'
-import { Recorder, type RecorderOptions } from '../../src/history/recorder.ts'
-import type { HistoryEvent, Request } from '../../src/history/types.ts'
+import { HistoryRecorder, type RecorderOptions } from '../../src/history/recorder.ts'
+import type { HistoryEvent, OperationRequest } from '../../src/history/types.ts'
 import type { OperationResult } from '../../src/machine/contract.ts'
 
 const MS = 1_000_000
-const PUT: Request = { f: 'put', key: 'city', value: 'Oslo', timeoutMs: 1_000 }
-const CAS: Request = { f: 'cas', key: 'city', value: ['Oslo', 'Bergen'], timeoutMs: 1_000 }
+const PUT: OperationRequest = { f: 'put', key: 'city', value: 'Oslo', timeoutMs: 1_000 }
+const CAS: OperationRequest = { f: 'cas', key: 'city', value: ['Oslo', 'Bergen'], timeoutMs: 1_000 }
 const OK: OperationResult = { id: 1, outcome: 'ok', attempts: 1, node: 'n1' }
 const INFO: OperationResult = { id: 1, outcome: 'info', code: 'timeout', attempts: 3 }
 
 function setUp(options: Partial<RecorderOptions> = {}) {
   const lines: { type: string; time: number; process?: number; client?: string }[] = []
   const clock = { ms: 0 }
-  const recorder = new Recorder({ nowNs: () => clock.ms * MS, sink: { write: (line) => lines.push(JSON.parse(line)) }, ...options })
+  const recorder = new HistoryRecorder({ nowNs: () => clock.ms * MS, sink: { write: (line) => lines.push(JSON.parse(line)) }, ...options })
   return { recorder, clock, lines }
 }
 

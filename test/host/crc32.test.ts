@@ -3,17 +3,17 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { crc32 } from '../../src/host/crc32.ts'
-import { plainCrc32 } from '../../src/machine/crc32.ts'
+import { portableCrc32 } from '../../src/machine/crc32.ts'
 
 it('is the one that everybody computes', () => {
-  expect(plainCrc32(Buffer.from('123456789'))).toBe(0xcbf43926)
-  expect(plainCrc32(new Uint8Array())).toBe(0)
+  expect(portableCrc32(Buffer.from('123456789'))).toBe(0xcbf43926)
+  expect(portableCrc32(new Uint8Array())).toBe(0)
 })
 
 it("does what Node's own does, from any seed on", () => {
   const seeds = fc.integer({ min: 0, max: 0xffffffff })
   fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 300 }), seeds, (bytes, seed) => plainCrc32(bytes, seed) === crc32(bytes, seed)),
+    fc.property(fc.uint8Array({ maxLength: 300 }), seeds, (bytes, seed) => portableCrc32(bytes, seed) === crc32(bytes, seed)),
     { seed: 1 },
   )
 })

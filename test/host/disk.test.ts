@@ -5,17 +5,17 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { deferred } from '../../src/cluster/deferred.ts'
 import { NodeDisk } from '../../src/host/disk.ts'
-import { type DiskFault, SOUND_DISK, type SyncMode } from '../../src/host/ipc.ts'
+import { type DiskFault, NO_DISK_FAULT, type SyncMode } from '../../src/host/ipc.ts'
 import { StreamFile } from '../../src/host/stream-file.ts'
 import type { Stream } from '../../src/machine/contract.ts'
-import { DiskStream } from '../../src/node/disk-stream.ts'
-import { decodeMark, encodeMark } from '../../src/node/log-format.ts'
+import { WalWriter } from '../../src/node/disk-stream.ts'
+import { decodeSyncMark, encodeSyncMark } from '../../src/node/log-format.ts'
 import { recoverStream } from '../../src/node/recovery.ts'
-import { NOTHING_STORED } from '../../src/node/types.ts'
+import { EMPTY_STREAM } from '../../src/node/types.ts'
 import { crc32, text } from '../node/support.ts'
 import { until } from './toy.ts'
 
-const FRESH = recoverStream('log', NOTHING_STORED, crc32)
+const FRESH = recoverStream('log', EMPTY_STREAM, crc32)
 
 let dataDir = ''
 let open: NodeDisk[] = []
@@ -31,12 +31,12 @@ afterEach(() => {
 })
 
 /** A disk with nothing on it, and the two streams that a core would write to it. */
-function makeDisk(sync: SyncMode, fault: DiskFault = SOUND_DISK, segmentBytes?: number) {
+function makeDisk(sync: SyncMode, fault: DiskFault = NO_DISK_FAULT, segmentBytes?: number) {
   const stored: string[] = []
   const failures: string[] = []
-  const streams: Record<Stream, DiskStream> = {
-    log: new DiskStream('log', FRESH, crc32, segmentBytes),
-    bulk: new DiskStream('bulk', FRESH, crc32, segmentBytes),
+  const streams: Record<Stream, WalWriter> = {
+    log: new WalWriter('log', FRESH, crc32, segmentBytes),
+    bulk: new WalWriter('bulk', FRESH, crc32, segmentBytes),
   }
   const disk = new NodeDisk({
     dataDir,
@@ -50,12 +50,12 @@ function makeDisk(sync: SyncMode, fault: DiskFault = SOUND_DISK, segmentBytes?: 
   })
   open.push(disk)
   disk.read()
-  disk.settle({ log: 0, bulk: 0 }, { log: encodeMark(0, crc32), bulk: encodeMark(0, crc32) })
+  disk.finishRecovery({ log: 0, bulk: 0 }, { log: encodeSyncMark(0, crc32), bulk: encodeSyncMark(0, crc32) })
   const next = (stream: Stream): void => {
-    const before = streams[stream].drop()
+    const before = streams[stream].takeDropOffset()
     if (before !== null) disk.drop({ stream, before })
-    const batch = streams[stream].next()
-    if (batch !== null) disk.begin(batch)
+    const batch = streams[stream].nextWrite()
+    if (batch !== null) disk.startWrite(batch)
   }
   const write = (stream: Stream, record: string): void => {
     streams[stream].append(text(record))
@@ -69,7 +69,7 @@ function makeDisk(sync: SyncMode, fault: DiskFault = SOUND_DISK, segmentBytes?: 
 }
 
 function mark(stream: Stream): number | null {
-  return decodeMark(readFileSync(join(dataDir, `${stream}.mark`)), crc32)
+  return decodeSyncMark(readFileSync(join(dataDir, `${stream}.mark`)), crc32)
 }
 
 function size(stream: Stream): number {
@@ -105,15 +105,15 @@ describe('a disk', () => {
   })
 
   it('is sound at once when the lab makes it so, also for a sync that was being slowed', async () => {
-    const { disk, stored, write } = makeDisk('always', { ...SOUND_DISK, slowMs: 600_000 })
+    const { disk, stored, write } = makeDisk('always', { ...NO_DISK_FAULT, slowMs: 600_000 })
     write('log', 'one')
-    disk.bend({ ...SOUND_DISK, slowMs: 500_000 })
-    disk.bend(SOUND_DISK)
+    disk.setFault({ ...NO_DISK_FAULT, slowMs: 500_000 })
+    disk.setFault(NO_DISK_FAULT)
     await until('it', () => stored.length === 1)
   })
 
   it('in batch mode starts the syncs of a stream apart, so that what comes meanwhile shares one', async () => {
-    const { disk, stored, write } = makeDisk('batch', { ...SOUND_DISK, slowMs: 0 })
+    const { disk, stored, write } = makeDisk('batch', { ...NO_DISK_FAULT, slowMs: 0 })
     const started = performance.now()
     for (let n = 1; n <= 4; n++) {
       write('log', `record ${n}`)
@@ -124,10 +124,10 @@ describe('a disk', () => {
   })
 
   it('never tries a failed sync again, and stores nothing after it', async () => {
-    const { disk, stored, failures, write } = makeDisk('always', { ...SOUND_DISK, fail: true })
+    const { disk, stored, failures, write } = makeDisk('always', { ...NO_DISK_FAULT, fail: true })
     write('log', 'one')
     await until('the failure', () => failures.length === 1)
-    disk.bend(SOUND_DISK)
+    disk.setFault(NO_DISK_FAULT)
     write('bulk', 'two')
     expect({ stored, failures, mark: mark('log'), bulk: size('bulk') }).toEqual({
       stored: [],
@@ -138,7 +138,7 @@ describe('a disk', () => {
   })
 
   it('refuses what does not fit, before a byte of it is written', async () => {
-    const { failures, stored, write } = makeDisk('never', { ...SOUND_DISK, full: true })
+    const { failures, stored, write } = makeDisk('never', { ...NO_DISK_FAULT, full: true })
     write('log', 'one')
     await until('the failure', () => failures.length === 1)
     expect(failures[0]).toContain('ENOSPC')
@@ -150,7 +150,7 @@ describe('a stream in segments', () => {
   const files = (): string[] => readdirSync(dataDir).filter((name) => /^log(\.\d+)?$/.test(name))
 
   async function fill(sync: SyncMode) {
-    const made = makeDisk(sync, SOUND_DISK, 100)
+    const made = makeDisk(sync, NO_DISK_FAULT, 100)
     for (let n = 1; n <= 8; n++) {
       made.write('log', `record ${n}`)
       await until('it', () => made.stored.length === n)
@@ -168,7 +168,7 @@ describe('a stream in segments', () => {
     await until('its size to follow', () => disk.bytes === statSync(join(dataDir, 'log.240')).size)
     disk.stop()
     const reopen = () => {
-      const again = new NodeDisk({ dataDir, sync: 'always', fault: SOUND_DISK, onStored: () => {}, onFailure: () => {} })
+      const again = new NodeDisk({ dataDir, sync: 'always', fault: NO_DISK_FAULT, onStored: () => {}, onFailure: () => {} })
       open.push(again)
       return recoverStream('log', again.read().log, crc32)
     }

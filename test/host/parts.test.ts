@@ -2,36 +2,36 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { BentClock } from '../../src/host/clock.ts'
+import { SkewedClock } from '../../src/host/clock.ts'
 import { DataFolderInUse, lockDataFolder } from '../../src/host/data-lock.ts'
 import { processState } from '../../src/host/process-identity.ts'
-import { DrainRule, MAX_DRAIN_TURNS } from '../../src/node/tick.ts'
+import { DrainPolicy, MAX_DRAIN_TURNS } from '../../src/node/tick.ts'
 
 describe('a bent clock', () => {
   const source = { ms: 100, monotonicMs: () => source.ms, wallMs: () => 1_000_000 + source.ms }
 
   it('drifts from where it stands, and never jumps nor goes back', () => {
-    const clock = new BentClock({ skewMs: 0, drift: 0 }, source)
+    const clock = new SkewedClock({ skewMs: 0, drift: 0 }, source)
     source.ms += 1000
     expect(clock.nowUs()).toBe(1_000_000)
-    clock.bend({ skewMs: 0, drift: 0.5 })
+    clock.setFault({ skewMs: 0, drift: 0.5 })
     expect(clock.nowUs()).toBe(1_000_000)
     source.ms += 1000
     expect(clock.nowUs()).toBe(2_500_000)
-    clock.bend({ skewMs: 0, drift: -5 })
+    clock.setFault({ skewMs: 0, drift: -5 })
     source.ms += 1000
     expect(clock.nowUs()).toBeGreaterThan(2_500_000)
     expect(clock.nowUs()).toBeLessThan(2_600_000)
   })
 
   it('says how long to wait in real time', () => {
-    const clock = new BentClock({ skewMs: 0, drift: 1 }, source)
+    const clock = new SkewedClock({ skewMs: 0, drift: 1 }, source)
     expect(clock.realMsUntil(clock.nowUs() + 10_000)).toBeCloseTo(5)
     expect(clock.realMsUntil(clock.nowUs() - 10_000)).toBeCloseTo(-5)
   })
 
   it('jumps on the wall alone', () => {
-    const clock = new BentClock({ skewMs: 60_000, drift: 0 }, source)
+    const clock = new SkewedClock({ skewMs: 60_000, drift: 0 }, source)
     expect(clock.wallMs()).toBe(source.wallMs() + 60_000)
     expect(clock.nowUs()).toBe(0)
   })
@@ -39,19 +39,19 @@ describe('a bent clock', () => {
 
 describe('the drain rule', () => {
   it('takes an ordinary turn at once', () => {
-    expect(new DrainRule().decide(1_000_000, 1_000_000 - 50_000, true)).toBe('turn')
-    expect(new DrainRule().decide(5, Number.POSITIVE_INFINITY, true)).toBe('turn')
+    expect(new DrainPolicy().decide(1_000_000, 1_000_000 - 50_000, true)).toBe('turn')
+    expect(new DrainPolicy().decide(5, Number.POSITIVE_INFINITY, true)).toBe('turn')
   })
 
   it('reads on while a late turn brings something, then turns once', () => {
-    const rule = new DrainRule()
+    const rule = new DrainPolicy()
     const late = (brought: boolean): string => rule.decide(1_000_000, 0, brought)
     expect([late(false), late(true), late(true), late(false)]).toEqual(['drain', 'drain', 'drain', 'turn'])
     expect(late(false)).toBe('drain')
   })
 
   it('does not read for ever', () => {
-    const rule = new DrainRule()
+    const rule = new DrainPolicy()
     let turns = 0
     while (rule.decide(1_000_000, 0, true) === 'drain') turns++
     expect(turns).toBe(MAX_DRAIN_TURNS)

@@ -3,9 +3,9 @@ import { appendFileSync, readdirSync, readFileSync, renameSync, statSync, writeF
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { SOUND_DISK } from '../../src/host/ipc.ts'
+import { NO_DISK_FAULT } from '../../src/host/ipc.ts'
 import { processState } from '../../src/host/process-identity.ts'
-import { decodeMark } from '../../src/node/log-format.ts'
+import { decodeSyncMark } from '../../src/node/log-format.ts'
 import { crc32 } from '../node/support.ts'
 import { start } from '../start.ts'
 import { PATIENCE_US } from './programs/toy-mode.ts'
@@ -16,7 +16,7 @@ beforeAll(() => bench.open())
 afterAll(() => bench.close())
 
 function markOf(dataDir: string): number {
-  return decodeMark(readFileSync(join(dataDir, 'log.mark')), crc32) ?? -1
+  return decodeSyncMark(readFileSync(join(dataDir, 'log.mark')), crc32) ?? -1
 }
 
 function sizeOf(dataDir: string): number {
@@ -74,7 +74,7 @@ describe('a node as a process: when it answers the lab', () => {
 describe('a node as a process: its disk', () => {
   it.each(['always', 'batch'] as const)('in %s mode, is durable before it replies: the mark covers what was answered', async (sync) => {
     const dataDir = bench.dataDir()
-    const node = await bench.start(dataDir, { sync, disk: { ...SOUND_DISK, slowMs: 40 } })
+    const node = await bench.start(dataDir, { sync, disk: { ...NO_DISK_FAULT, slowMs: 40 } })
     for (const n of [1, 2, 3]) {
       await bench.put(`${sync}-${n}`)
       expect(markOf(dataDir)).toBe(sizeOf(dataDir))
@@ -88,7 +88,7 @@ describe('a node as a process: its disk', () => {
 
   it('in never mode, replies before the sync: the mark stays behind, as a power cut must find it', async () => {
     const dataDir = bench.dataDir()
-    const node = await bench.start(dataDir, { sync: 'never', disk: { ...SOUND_DISK, fail: true } })
+    const node = await bench.start(dataDir, { sync: 'never', disk: { ...NO_DISK_FAULT, fail: true } })
     await bench.put('never')
     expect(markOf(dataDir)).toBe(0)
     expect(sizeOf(dataDir)).toBeGreaterThan(0)
@@ -138,8 +138,8 @@ describe('a node as a process: its disk', () => {
   })
 
   it.each([
-    ['full', { ...SOUND_DISK, full: true }, 'ENOSPC'],
-    ['failing', { ...SOUND_DISK, fail: true }, 'EIO'],
+    ['full', { ...NO_DISK_FAULT, full: true }, 'ENOSPC'],
+    ['failing', { ...NO_DISK_FAULT, fail: true }, 'EIO'],
   ])('%s, it halts loudly and never answers', async (what, disk, code) => {
     const node = await bench.start(bench.dataDir())
     await bench.put(`sound, not yet ${what}`)
@@ -152,7 +152,7 @@ describe('a node as a process: its disk', () => {
   })
 
   it('keeps time and goes on hearing while a sync takes for ever', async () => {
-    const node = await bench.start(bench.dataDir(), { disk: { ...SOUND_DISK, slowMs: 600_000 } })
+    const node = await bench.start(bench.dataDir(), { disk: { ...NO_DISK_FAULT, slowMs: 600_000 } })
     bench.say({ type: 'beat' })
     bench.say({ type: 'put', text: 'on its way' })
     await until('it to be taken', async () => (await node.inspect()).records.length === 1)

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { BentClock } from '../../src/host/clock.ts'
-import { Endpoint } from '../../src/host/endpoint.ts'
-import { type FromChild, type HostStatus, type NodeConfig, SOUND_DISK, STEADY_CLOCK, type ToChild } from '../../src/host/ipc.ts'
+import { SkewedClock } from '../../src/host/clock.ts'
+import { UdpEndpoint } from '../../src/host/endpoint.ts'
+import { type FromChild, type HostStatus, NO_CLOCK_FAULT, NO_DISK_FAULT, type NodeConfig, type ToChild } from '../../src/host/ipc.ts'
 import type { Message } from '../../src/machine/contract.ts'
 import type { NodeCore } from '../../src/node/core.ts'
 import { makeCore, NO_STREAMS, RUN, Scripted } from '../node/support.ts'
@@ -94,7 +94,7 @@ export class ToyBench {
   readonly #core: NodeCore = makeCore('c1', this.machine, { durable: false })
   readonly #processes: ToyProcess[] = []
   readonly #outgoing: Message[] = []
-  #endpoint: Endpoint | null = null
+  #endpoint: UdpEndpoint | null = null
 
   async open(): Promise<void> {
     await bundlePrograms(
@@ -106,8 +106,8 @@ export class ToyBench {
     const onFailure = (error: unknown): void => {
       throw error
     }
-    this.#endpoint = await Endpoint.open({ core: this.#core, clock: new BentClock(), onTurn: () => {}, onFailure })
-    this.#endpoint.begin()
+    this.#endpoint = await UdpEndpoint.open({ core: this.#core, clock: new SkewedClock(), onTurn: () => {}, onFailure })
+    this.#endpoint.start()
   }
 
   program(name: 'toy-node' | 'toy-lab'): string {
@@ -130,7 +130,7 @@ export class ToyBench {
       runId: RUN,
       seed: '1',
     } as const
-    return { ...fixed, incarnation: 1, lostDisk: false, sync: 'always', clock: STEADY_CLOCK, disk: SOUND_DISK, dataDir, ...more }
+    return { ...fixed, incarnation: 1, lostDisk: false, sync: 'always', clock: NO_CLOCK_FAULT, disk: NO_DISK_FAULT, dataDir, ...more }
   }
 
   spawn(config: NodeConfig): ToyProcess {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { countDrops, kernelDrops } from '../../src/host/kernel-drops.ts'
+import { countDrops, readKernelDrops } from '../../src/host/kernel-drops.ts'
 import { bufferSizes, openSocket } from '../../src/host/udp.ts'
 
 const TABLE = `   sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops
@@ -26,7 +26,7 @@ it('a table without the column tells nothing, which is not zero', () => {
 })
 
 it('a system without the table tells nothing', async () => {
-  expect(await kernelDrops(new Set([0x8000]), '/nowhere/net/udp')).toBeNull()
+  expect(await readKernelDrops(new Set([0x8000]), '/nowhere/net/udp')).toBeNull()
 })
 
 it('the variable limits what is asked for, and what is no size limits nothing', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Verdict } from '../../src/check/types.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { judgedUntilNow, sessionChecks } from '../../src/lab/judge/checked.ts'
+import { sessionChecks, verdictCoverageOf } from '../../src/lab/judge/checked.ts'
 import { columnsOf } from '../history/columns.ts'
 
 const fine: Verdict = { verdict: 'valid', why: '1 operation fits', witness: [], operations: 1, open: 0 }
@@ -17,7 +17,7 @@ const checked = new Map([
   ['linearizable', { verdict: fine, atNs: 42e9 }],
   ['nothing-lost', { verdict: wrong, atNs: 42e9 }],
 ])
-const since = (...history: readonly HistoryEvent[]) => judgedUntilNow(checked, columnsOf(history)).map((one) => one.since)
+const since = (...history: readonly HistoryEvent[]) => verdictCoverageOf(checked, columnsOf(history)).map((one) => one.since)
 
 test('operations asked or answered after a check were not checked; reads of a later check and answers that never came are none', () => {
   expect(since(...before)).toEqual([0, 0])

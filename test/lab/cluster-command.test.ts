@@ -2,15 +2,15 @@
 import { expect, test } from 'vitest'
 import { executeClusterCommand } from '../../src/lab/execute/cluster-command.ts'
 import { parseLab } from '../../src/lab/language/lab-file.ts'
-import { Turns } from '../../src/lab/run/turns.ts'
-import type { Scope } from '../../src/lab/scope.ts'
+import { NodeLocks } from '../../src/lab/run/turns.ts'
+import type { CommandScope } from '../../src/lab/scope.ts'
 import { nodeIds } from '../../src/machine/ids.ts'
 import { sharded } from '../../src/modes/sharded/sharded.ts'
 
 /** The cluster has no processes and no clients, so a command that gets past its guards throws. */
 function order(nodes: number, word: string, ...about: string[]): Promise<unknown> {
-  const run = { mode: sharded, settings: {}, turns: new Turns(), cluster: { ids: nodeIds(nodes) } }
-  return executeClusterCommand({ run } as unknown as Scope, { name: 'mode-cluster', word, about, options: {} })
+  const run = { mode: sharded, settings: {}, turns: new NodeLocks(), cluster: { ids: nodeIds(nodes) } }
+  return executeClusterCommand({ run } as unknown as CommandScope, { name: 'mode-cluster', word, about, options: {} })
 }
 
 test.each([
@@ -30,7 +30,7 @@ test('a group beyond the limit of servers is not started', async () => {
 
 test('only the next group, or an incomplete one, needs new servers', () => {
   const grow = sharded.clusterCommands?.find(({ name }) => name === 'grow')
-  const needed = (group: string, nodes: number): string | undefined => grow?.newServers?.(group, nodeIds(nodes), {}).join(' ')
+  const needed = (group: string, nodes: number): string | undefined => grow?.nodesToStart?.(group, nodeIds(nodes), {}).join(' ')
   expect([needed('g2', 6), needed('g3', 6), needed('g4', 6), needed('g0', 6), needed('g3', 7)]).toEqual(['', 'n7 n8 n9', '', '', 'n8 n9'])
 })
 

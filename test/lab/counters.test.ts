@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { HostStatus } from '../../src/host/ipc.ts'
-import { linkCounters, nodeCounters, total } from '../../src/lab/judge/counters.ts'
+import { linkCounters, nodeCounters, sumCounter } from '../../src/lab/judge/counters.ts'
 import { dynamo } from '../../src/modes/dynamo/dynamo.ts'
 
 const host: HostStatus = {
@@ -39,10 +39,10 @@ test('links are summed', () => {
 
 test('a total is over all nodes; what never happened is 0, and what nobody counts is nothing', () => {
   const all = [nodeCounters(host), nodeCounters({ ...host, dropped: {} }), nodeCounters(null)]
-  expect(total(all, 'dropped-crc')).toBe(7)
-  expect(total(all, 'syncs')).toBe(18)
-  expect(total(all, 'dropped-run')).toBe(0)
-  expect(total(all, 'unheard-of')).toBeNull()
+  expect(sumCounter(all, 'dropped-crc')).toBe(7)
+  expect(sumCounter(all, 'syncs')).toBe(18)
+  expect(sumCounter(all, 'dropped-run')).toBe(0)
+  expect(sumCounter(all, 'unheard-of')).toBeNull()
 })
 
 test('what a protocol counts itself stands beside, 0 before it happened, and nothing of a node that says nothing', () => {
@@ -52,5 +52,5 @@ test('what a protocol counts itself stands beside, 0 before it happened, and not
   expect(counters.get('healed-merkle')).toBe(0)
   expect(counters.get('syncs')).toBe(9)
   expect(dynamo.counters?.(null)).toEqual({})
-  expect(total([counters, nodeCounters(host, dynamo.counters?.(null))], 'merkle-hashes')).toBe(49)
+  expect(sumCounter([counters, nodeCounters(host, dynamo.counters?.(null))], 'merkle-hashes')).toBe(49)
 })

@@ -1,14 +1,14 @@
 /** DESIGN §5: a checked run with unexplained host loss says so; nodes that slept explain their own. */
 import { afterEach, expect, test, vi } from 'vitest'
-import { HostWatch, type NodeDrops, nodeDrops } from '../../src/lab/run/host-watch.ts'
+import { HostMonitor, type NodeDrops, nodeDrops } from '../../src/lab/run/host-watch.ts'
 import { Run } from '../../src/lab/run/run.ts'
-import { Witness } from '../../src/lab/suites/witness.ts'
+import { IncidentCollector } from '../../src/lab/suites/witness.ts'
 import type { ShimReport } from '../../src/net/types.ts'
 import { exitOfSuite } from '../../src/report/outcome.ts'
 import { must, openSmall } from './real-lab.ts'
 import { block, labText, run } from './runner.ts'
 
-const open: HostWatch[] = []
+const open: HostMonitor[] = []
 afterEach(() => {
   for (const watch of open.splice(0)) watch.close()
 })
@@ -19,13 +19,13 @@ interface Watched {
   drops: number | null
   nodes: NodeDrops[]
   readonly told: unknown[]
-  readonly watch: HostWatch
+  readonly watch: HostMonitor
 }
 
 function watched(): Watched {
   const told: unknown[] = []
   const emit = (_type: string, _text?: string, fields?: unknown): void => void told.push(fields)
-  const watch = new HostWatch({ report: async () => ({ ...quiet, kernelDrops: state.drops }) }, { emit }, () => state.nodes)
+  const watch = new HostMonitor({ report: async () => ({ ...quiet, kernelDrops: state.drops }) }, { emit }, () => state.nodes)
   const state: Watched = { drops: 0, nodes: [], told, watch }
   open.push(watch)
   return state
@@ -35,14 +35,14 @@ const node = (more: Partial<NodeDrops> = {}): NodeDrops => ({ id: 'n2', pid: 10,
 
 test('each loss is told once, with where; a new life counts from nothing; a system that does not tell is silent', async () => {
   const state = watched()
-  await state.watch.look()
+  await state.watch.poll()
   state.drops = 3
   state.nodes = [node({ kernelDrops: 2 })]
-  await state.watch.look()
-  await state.watch.look()
+  await state.watch.poll()
+  await state.watch.poll()
   state.drops = null
   state.nodes = [node({ pid: 11, kernelDrops: 2 })]
-  await state.watch.look()
+  await state.watch.poll()
   expect(state.told).toEqual([
     { where: 'n2', datagrams: 2 },
     { where: 'shim', datagrams: 3 },
@@ -53,15 +53,15 @@ test('each loss is told once, with where; a new life counts from nothing; a syst
 test('a node that slept explains its own losses and no others', async () => {
   const state = watched()
   state.nodes = [node({ kernelDrops: 9, slept: true }), node({ id: 'n1', pid: 12, kernelDrops: 1 })]
-  await state.watch.look()
+  await state.watch.poll()
   expect(state.told).toEqual([{ where: 'n1', datagrams: 1 }])
 })
 
 test('on a real cluster: who slept is known, and what was lost is added up', async () => {
   const lab = await openSmall()
   try {
-    const witness = new Witness({ mode: 'raft', nodes: 3, seed: null, settings: {}, given: [], parts: [] }, () => 0)
-    witness.attend(lab)
+    const witness = new IncidentCollector({ mode: 'raft', nodes: 3, seed: null, settings: {}, given: [], parts: [] }, () => 0)
+    witness.subscribe(lab)
     await must(lab, 'expect healthy within 20s', 'sleep n2', 'wake n2')
     const { cluster, history, events } = lab.run
     const slept = nodeDrops(cluster, history.recorder.faults()).map((each) => [each.id, each.slept])
@@ -78,7 +78,7 @@ test('on a real cluster: who slept is known, and what was lost is added up', asy
 })
 
 test('the result of a suite has what the last look at the machine found', async () => {
-  const look = vi.spyOn(Run.prototype, 'lookAtHost').mockImplementation(async function (this: Run) {
+  const look = vi.spyOn(Run.prototype, 'pollHost').mockImplementation(async function (this: Run) {
     this.events.emit('host-loss', 'lost', { where: 'shim', datagrams: 4 })
   })
   const ran = await run({ 'a.md': labText(block('Write', ['> put city Oslo timeout=10s']), 'checks: none') })

@@ -1,16 +1,16 @@
 /** Nodes that were asked to leave: what is told of them, and when their process ends. Time is the test's own. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Leaving } from '../../src/lab/run/leaving.ts'
+import { LeaveTracker } from '../../src/lab/run/leaving.ts'
 import type { Run } from '../../src/lab/run/run.ts'
-import { Turns } from '../../src/lab/run/turns.ts'
-import type { Departure, NodeView } from '../../src/modes/mode.ts'
+import { NodeLocks } from '../../src/lab/run/turns.ts'
+import type { LeaveProgress, NodeView } from '../../src/modes/mode.ts'
 
 interface Stand {
-  readonly leaving: Leaving
+  readonly leaving: LeaveTracker
   readonly told: string[]
   readonly retired: string[]
   /** What each node says, and how its process is. */
-  readonly nodes: Map<string, { state: NodeView['state']; status: Departure | null }>
+  readonly nodes: Map<string, { state: NodeView['state']; status: LeaveProgress | null }>
 }
 
 function stand(): Stand {
@@ -18,11 +18,11 @@ function stand(): Stand {
   const [told, retired]: string[][] = [[], []]
   const run = {
     views: () => [...nodes].map(([id, node]) => ({ id, ...node, statusAgeMs: 0 })),
-    mode: { departure: (status: unknown) => status as Departure | null },
+    mode: { leaveProgress: (status: unknown) => status as LeaveProgress | null },
     options: { patience: 1 },
     ending: new AbortController().signal,
     events: { emit: (_type: string, text: string) => told?.push(text) },
-    turns: new Turns(),
+    turns: new NodeLocks(),
     last: [],
     damaged: new Map(),
     plan: { removeEndpoint: () => undefined },
@@ -37,7 +37,7 @@ function stand(): Stand {
       },
     },
   }
-  return { leaving: new Leaving(run as unknown as Run), told: told ?? [], retired: retired ?? [], nodes }
+  return { leaving: new LeaveTracker(run as unknown as Run), told: told ?? [], retired: retired ?? [], nodes }
 }
 
 beforeEach(() => void vi.useFakeTimers())
@@ -88,7 +88,7 @@ test('one that another command removed is waited for no more', async () => {
 test.each(['removed', 'back'] as const)('a command that waits hears at once that the node is %s', async (how) => {
   const { leaving } = stand()
   const { ended } = leaving.watch('n5')
-  leaving.callOff('n5', how)
+  leaving.cancel('n5', how)
   expect(await ended).toBe(how)
   expect(leaving.nodes).toEqual([])
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { closingReaders } from '../../src/history/closing-reads.ts'
+import { finalReadClients } from '../../src/history/closing-reads.ts'
 import { parseLine } from '../../src/lab/language/parse.ts'
-import { MemberRequests } from '../../src/lab/run/member-requests.ts'
+import { MembershipClient } from '../../src/lab/run/member-requests.ts'
 import type { Run } from '../../src/lab/run/run.ts'
 import { labContext } from '../../src/lab/suites/lab-files.ts'
 import { dynamo } from './language/words.ts'
@@ -12,9 +12,9 @@ test('however many leaves wait, each has a client that neither a person nor a ch
     asked.push(id)
     return { invoke: () => new Promise(() => {}) }
   }
-  const requests = new MemberRequests({ client } as unknown as Run)
-  for (let i = 1; i <= 20; i++) void requests.ask('leave', { node: `n${i}`, timeoutMs: 1000 })
+  const requests = new MembershipClient({ client } as unknown as Run)
+  for (let i = 1; i <= 20; i++) void requests.send('leave', { node: `n${i}`, timeoutMs: 1000 })
   expect(new Set(asked).size).toBe(20)
-  expect(asked.filter((id) => closingReaders.includes(id))).toEqual([])
+  expect(asked.filter((id) => finalReadClients.includes(id))).toEqual([])
   expect(asked.filter((id) => parseLine(`get city as=${id}`, { ...labContext, mode: dynamo }).ok)).toEqual([])
 })

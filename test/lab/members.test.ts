@@ -17,10 +17,10 @@ test('a command that waited at a node that left meanwhile is refused in one line
   const gate = new Promise<void>((resolve) => {
     open = resolve
   })
-  const before = lab.run.turns.take(['n5'], () => gate)
+  const before = lab.run.turns.runExclusive(['n5'], () => gate)
   const late = lab.do('restart n5')
   await new Promise(setImmediate)
-  await lab.run.members.ask('remove', { node: 'n5', via: 'n1', timeoutMs: 10_000 })
+  await lab.run.members.send('remove', { node: 'n5', via: 'n1', timeoutMs: 10_000 })
   await retireNode(lab.run, 'n5')
   open()
   await before
@@ -49,7 +49,7 @@ test('a dead node leaves as a removal, which says what may be lost; the undo tha
 test('a leave that waits ends when the node is removed, and does not reach it when it is back', async () => {
   await must(lab, 'partition n3 | rest')
   const leaving = lab.do('leave n3')
-  await vi.waitFor(() => expect(lab.run.leaving.isOut('n3')).toBe(true), { timeout: 10_000 })
+  await vi.waitFor(() => expect(lab.run.leaving.isDraining('n3')).toBe(true), { timeout: 10_000 })
   expect(await say(lab, 'remove n3')).toMatch(/^ok removed n3 without its data: .*; undo: join n3$/)
   expect(await leaving).toMatchObject({ status: 'ok', text: 'n3 is gone: it was removed meanwhile' })
   await must(lab, 'heal', 'join n3', 'expect members = 5', 'expect members = 5 for 3s')

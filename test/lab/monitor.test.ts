@@ -3,8 +3,8 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { Lab } from '../../src/lab/lab.ts'
-import { optionsFrom } from '../../src/lab/options-from.ts'
-import { recordedRun } from '../../src/lab/resume/recorded-run.ts'
+import { optionsFromSettings } from '../../src/lab/options-from.ts'
+import { loadRecordedRun } from '../../src/lab/resume/recorded-run.ts'
 import type { RunOptions } from '../../src/lab/run-options.ts'
 import { monitoredCommand } from '../cluster/monitored/command.ts'
 import { type MonitorStatus, monitored } from '../cluster/monitored/mode.ts'
@@ -16,7 +16,7 @@ let lab: Lab
 
 async function open(more: Partial<RunOptions> = {}): Promise<Lab> {
   const given = Object.entries({ nodes: '2', seed: '7', preset: 'fast' }).map(([name, value]) => ({ name, value }))
-  const opened = await Lab.open({ ...optionsFrom(monitored, given), baseDir, patience: 1, command, ...more })
+  const opened = await Lab.open({ ...optionsFromSettings(monitored, given), baseDir, patience: 1, command, ...more })
   await must(opened, 'expect healthy within 20s')
   return opened
 }
@@ -77,10 +77,10 @@ test('a cluster that goes on has it as it was, and none goes on without its data
   await counts(1, true)
   const { folder } = lab
   await lab.close()
-  const goesOnFrom = await recordedRun(baseDir, 'latest')
+  const goesOnFrom = await loadRecordedRun(baseDir, 'latest')
   expect(goesOnFrom.members.get('v0')).toMatchObject({ lostDisk: true, hasFiles: true })
-  lab = await open({ goesOnFrom })
+  lab = await open({ resumeFrom: goesOnFrom })
   await counts(1, true)
   rmSync(join(folder, 'data', 'v0'), { recursive: true })
-  await expect(recordedRun(baseDir, folder)).rejects.toThrow('the data of v0 are not there')
+  await expect(loadRecordedRun(baseDir, folder)).rejects.toThrow('the data of v0 are not there')
 })

@@ -40,7 +40,7 @@ test('cut adds, one way or both; isolate cuts from everyone', async () => {
   expect(await say('cut n1 | n2')).toBe('ok cut n1 | n2; undo: heal')
   expect(await say('cut n3 -> n1')).toBe('ok cut n3 -> n1; undo: heal')
   expect(shared.lab.run.plan.describe()).toEqual(['cut n1 | n2', 'cut n3 -> n1'])
-  expect(shared.lab.run.plan.open('n1', 'n3')).toBe(true)
+  expect(shared.lab.run.plan.isOpen('n1', 'n3')).toBe(true)
   await must('heal')
   expect(await say('isolate follower')).toMatch(/^ok isolated n\d; undo: heal$/)
   expect(await say('expect degraded within 10s')).toBe('ok')

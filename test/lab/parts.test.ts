@@ -9,11 +9,11 @@ import { checkInThread } from '../../src/lab/judge/check-thread.ts'
 import { countOutcomes, latenciesNs, newestKeys, newestOperations } from '../../src/lab/judge/counts.ts'
 import { CHAOS_FAULTS } from '../../src/lab/language/ast.ts'
 import { parseLab } from '../../src/lab/language/lab-file.ts'
-import { Leash } from '../../src/lab/leash.ts'
+import { LinkedAbortSignal } from '../../src/lab/leash.ts'
 import { makeRunFolder, releaseRunFolder } from '../../src/lab/run/run-folder.ts'
-import { BlockDraft } from '../../src/lab/suites/block.ts'
+import { BlockState } from '../../src/lab/suites/block.ts'
 import { labContext } from '../../src/lab/suites/lab-files.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { columnsOf } from '../history/columns.ts'
 import { freshFolder } from './real-lab.ts'
 import { block, labText } from './runner.ts'
@@ -72,11 +72,11 @@ test('what the checks read themselves is no operation of anybody', () => {
 
 test('a leash pulls when any parent does, also one that did before, and not once it is released', () => {
   const [a, b] = [new AbortController(), new AbortController()]
-  const [pulled, released] = [new Leash(a.signal, b.signal, undefined), new Leash(a.signal)]
+  const [pulled, released] = [new LinkedAbortSignal(a.signal, b.signal, undefined), new LinkedAbortSignal(a.signal)]
   released.release()
   b.abort()
   a.abort()
-  expect([pulled.signal.aborted, released.signal.aborted, new Leash(a.signal).signal.aborted]).toEqual([true, false, true])
+  expect([pulled.signal.aborted, released.signal.aborted, new LinkedAbortSignal(a.signal).signal.aborted]).toEqual([true, false, true])
 })
 
 test('twenty runs are kept, failed ones longest, those at work always', () => {
@@ -105,7 +105,7 @@ test('a failed block names the longest stall in it, a passed one none', () => {
     { time: 1e12, ms: 5_000, where: 'lab' },
   ]
   const judged = (answer: string, heard = stalls): string | null => {
-    const draft = new BlockDraft('a.md', part, 'compare')
+    const draft = new BlockState('a.md', part, 'compare')
     draft.begin(1)
     for (const step of part.steps) draft.judge(step, { status: 'ok', value: answer, ms: 1 }, [answer], { ms: 1, lateMs: 0 }, false)
     draft.end(10, [], 0, null)
@@ -120,7 +120,7 @@ test('chaos never hurts more than a majority can miss, one of a kind at a time, 
   const members = ['n1', 'n2', 'n3', 'n4', 'n5']
   const options: ChaosOptions = { faults: CHAOS_FAULTS, everyMs: 1, holdMs: 1, keep: 'majority' }
   for (let seed = 0; seed < 50; seed++) {
-    const random = seeded(String(seed))
+    const random = seededRandom(String(seed))
     const planner = new ChaosPlanner(options, random)
     for (let i = 0; i < 40; i++) {
       const fault = planner.next({ members, unwell: ['n1'] })
@@ -138,7 +138,7 @@ test('chaos never hurts more than a majority can miss, one of a kind at a time, 
 })
 
 test('chaos counts the nodes as they are now: of those that left none is hurt, and fewer can miss fewer', () => {
-  const planner = new ChaosPlanner({ faults: ['kill', 'sleep'], everyMs: 1, holdMs: 1, keep: 'majority' }, seeded('7'))
+  const planner = new ChaosPlanner({ faults: ['kill', 'sleep'], everyMs: 1, holdMs: 1, keep: 'majority' }, seededRandom('7'))
   const first = planner.next({ members: ['n1', 'n2', 'n3'], unwell: [] })
   const members = ['n1', 'n2', 'n3'].filter((id) => id !== first?.victim)
   expect(planner.next({ members, unwell: [] })).toBe(null)

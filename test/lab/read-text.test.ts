@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { updateAnswers } from '../../src/lab/language/match.ts'
 import { readLabs } from '../../src/lab/suites/lab-files.ts'
-import { changeText, readTextFile } from '../../src/lab/suites/read-text.ts'
+import { editTextFile, readTextFile } from '../../src/lab/suites/read-text.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'read-text-'))
 const written = (name: string, bytes: Uint8Array): string => {
@@ -33,15 +33,15 @@ describe('a lab is rewritten in its own encoding', () => {
     const [source] = readLabs({ paths: [path], stdin: null, tags: [] })
     expect(source?.lab.title).toBe('Größe')
     const line = lab('2').split('\n').indexOf('> get a') + 1
-    changeText(path, readText(path), (text) => updateAnswers(text, [{ line, answer: ['1'] }]))
+    editTextFile(path, readText(path), (text) => updateAnswers(text, [{ line, answer: ['1'] }]))
     expect(readFileSync(path)).toEqual(encode(lab('1')))
   })
 
   it('a file that its encoding cannot hold stays as it is', () => {
     const bytes = Buffer.from(lab('2'), 'latin1')
     const path = written('narrow.md', bytes)
-    expect(() => changeText(path, readText(path), (text) => `${text} 漢`)).toThrow(/stays as it is: save the file as UTF-8/)
-    expect(() => changeText(path, 'another text', () => '')).toThrow('was changed while it ran')
+    expect(() => editTextFile(path, readText(path), (text) => `${text} 漢`)).toThrow(/stays as it is: save the file as UTF-8/)
+    expect(() => editTextFile(path, 'another text', () => '')).toThrow('was changed while it ran')
     expect(readFileSync(path)).toEqual(bytes)
   })
 

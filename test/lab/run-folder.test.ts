@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { placeOfPids, processMark } from '../../src/host/process-identity.ts'
-import { folderWords, makeRunFolder, releaseRunFolder, wordForRun } from '../../src/lab/run/run-folder.ts'
+import { ownerMark, pidNamespaceId } from '../../src/host/process-identity.ts'
+import { folderFlagFor, makeRunFolder, releaseRunFolder, runArgumentFor } from '../../src/lab/run/run-folder.ts'
 import { findRun } from '../../src/report/find-run.ts'
 import { freshFolder } from './real-lab.ts'
 
@@ -39,12 +39,12 @@ function fill(base: string, count = 20): void {
 }
 
 const HOUR_MS = 3_600_000
-const [ownPid = '', ownStart = ''] = processMark().split(' ')
+const [ownPid = '', ownStart = ''] = ownerMark().split(' ')
 
 describe('which old runs are in use', () => {
   it.each([
-    ['of this process', processMark(), 0, true],
-    ['of a process before this one that had its number, as in a container', `${ownPid} 1 ${placeOfPids()}`, 0, false],
+    ['of this process', ownerMark(), 0, true],
+    ['of a process before this one that had its number, as in a container', `${ownPid} 1 ${pidNamespaceId()}`, 0, false],
     ['of an earlier version, whose number this process has now', ownPid, 0, false],
     ['of an earlier version that runs', String(process.ppid), 0, true],
     ['of another container that wrote a moment ago', `${ownPid} ${ownStart} 0badcafe`, Date.now(), true],
@@ -81,9 +81,9 @@ it('where there are no links, the newest run is the last', () => {
   })
   expect(existsSync(join(base, '.splitbrain', 'latest'))).toBe(false)
   expect(findRun(base, 'latest')).toBe(paths[1])
-  expect(paths.map((path) => wordForRun(path, base))).toEqual([basename(paths[0] ?? ''), ''])
-  expect(wordForRun(paths[1] ?? '', '/elsewhere')).toBe(paths[1])
-  expect([folderWords(base, base), folderWords('/my runs', base)]).toEqual(['', " --folder '/my runs'"])
+  expect(paths.map((path) => runArgumentFor(path, base))).toEqual([basename(paths[0] ?? ''), ''])
+  expect(runArgumentFor(paths[1] ?? '', '/elsewhere')).toBe(paths[1])
+  expect([folderFlagFor(base, base), folderFlagFor('/my runs', base)]).toEqual(['', " --folder '/my runs'"])
 })
 
 it('a folder that cannot be written is named, with the reason and the way out', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Session } from '../../src/lab/session.ts'
 
 function elect(session: Session): void {
-  session.hear({ time: 0, type: 'node', event: { type: 'became-leader' } })
+  session.onEvent({ time: 0, type: 'node', event: { type: 'became-leader' } })
 }
 
 test('counts start again with every block, the ribbon only at mark', () => {
@@ -30,7 +30,7 @@ test('a check block counts from where its todo began, whatever the student marke
   const todo = session.beginBlock(10, 100)
   session.mark.used.add('restart')
   elect(session)
-  session.hear({ time: 0, type: 'fault' })
+  session.onEvent({ time: 0, type: 'fault' })
   session.setMark(15, 150)
   session.beginBlock(20, 200)
   session.beginCheck(todo, 30)
@@ -48,7 +48,7 @@ test('a fresh cluster has a fresh clock, ribbon and transcript and no names of n
   session.variables.set('vote', 'n1')
   session.variables.set('before', 3.5)
   session.transcript.push({ text: 'kill n1', startNs: 1, endNs: 2, answer: null })
-  session.hear({ time: 0, type: 'fault' })
+  session.onEvent({ time: 0, type: 'fault' })
   const repeating = session.schedule('every')
   session.setMark(7, 70)
   session.forgetRun()

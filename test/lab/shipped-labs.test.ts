@@ -3,22 +3,22 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { LabStep } from '../../src/lab/language/lab-types.ts'
-import { stepsOf } from '../../src/lab/play/reduce.ts'
+import { initialSteps } from '../../src/lab/play/reduce.ts'
 import { readLabs } from '../../src/lab/suites/lab-files.ts'
-import { labsFolder, meantPath, shippedName } from '../../src/lab/suites/shipped-labs.ts'
-import { groupsOf } from '../../src/ui/play/block-rows.ts'
+import { bundledLabName, labsFolder, resolveLabPath } from '../../src/lab/suites/shipped-labs.ts'
+import { groupSteps } from '../../src/ui/play/block-rows.ts'
 
 test('a lab of the package is found by its name from any folder', () => {
   const smoke = join(labsFolder(), 'smoke.md')
-  expect([meantPath('smoke'), meantPath('smoke.md')]).toEqual([smoke, smoke])
-  expect(shippedName(smoke)).toBe('smoke')
-  expect(shippedName('/somewhere/else.md')).toBeNull()
+  expect([resolveLabPath('smoke'), resolveLabPath('smoke.md')]).toEqual([smoke, smoke])
+  expect(bundledLabName(smoke)).toBe('smoke')
+  expect(bundledLabName('/somewhere/else.md')).toBeNull()
   expect(readLabs({ paths: ['smoke'], stdin: null, tags: [] }).map(({ lab }) => lab.title)).toEqual(['Smoke, every fault once'])
 })
 
 test('what stands in the working directory comes first, and what is nowhere is named as it was typed', () => {
-  expect(meantPath('package.json')).toBe('package.json')
-  expect(meantPath(join('labs', 'smoke'))).toBe(join(labsFolder(), 'smoke.md'))
+  expect(resolveLabPath('package.json')).toBe('package.json')
+  expect(resolveLabPath(join('labs', 'smoke'))).toBe(join(labsFolder(), 'smoke.md'))
   expect(() => readLabs({ paths: ['no-such-lab'], stdin: null, tags: [] })).toThrow('there is no no-such-lab')
 })
 
@@ -97,7 +97,7 @@ test('in every lesson the checks stand behind a sentence that fits into one row 
   const lessons = readLabs({ paths: [labsFolder()], stdin: null, tags: [] }).filter(({ file }) => !/exercises\/|smoke\.md$/.test(file))
   const rows = lessons.flatMap(({ file, lab }) =>
     lab.runs
-      .flatMap(({ parts }) => parts.flatMap((part) => groupsOf(stepsOf(part), false)))
+      .flatMap(({ parts }) => parts.flatMap((part) => groupSteps(initialSteps(part), false)))
       .filter((group) => group.some(({ command, yours }) => yours !== true && /^(?:expect|always)\b/.test(command)))
       .map(([first]) => ({ where: `${file}:${first?.line}`, says: first?.says ?? '' })),
   )
@@ -126,12 +126,12 @@ describe('in a project of its own', () => {
     project({})
     for (const path of ['labs', 'labs/', './labs', 'labs/.', 'labs//', 'labs/dynamo', 'dynamo/', './dynamo', '/dynamo', 'dynamo/..'])
       expect(() => readLabs({ paths: [path], stdin: null, tags: [] }), path).toThrow(`there is no ${path}`)
-    for (const name of ['smoke', 'smoke.md', 'labs/smoke.md', 'dynamo', 'dynamo/cap']) expect(meantPath(name)).toContain(labsFolder())
+    for (const name of ['smoke', 'smoke.md', 'labs/smoke.md', 'dynamo', 'dynamo/cap']) expect(resolveLabPath(name)).toContain(labsFolder())
   })
 
   test('a lab that is missing from its labs is not taken from the package', () => {
     project({ 'labs/mine.md': '' })
-    expect(meantPath('labs/smoke.md')).toBe('labs/smoke.md')
+    expect(resolveLabPath('labs/smoke.md')).toBe('labs/smoke.md')
   })
 
   test('whatever looks like a lab and does not run gets a note', () => {

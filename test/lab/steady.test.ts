@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { executeExpect } from '../../src/lab/judge/expectations.ts'
 import { parseLine } from '../../src/lab/language/parse.ts'
-import type { Scope } from '../../src/lab/scope.ts'
+import type { CommandScope } from '../../src/lab/scope.ts'
 import { labContext } from '../../src/lab/suites/lab-files.ts'
 import { findMode } from '../../src/modes/registry.ts'
 
@@ -24,7 +24,7 @@ async function ask(line: string, seen: readonly (readonly [number, State])[], pr
     predicted: { state: predicted, uncertain, why: '' },
   }
   const run = { health, clock: { nowNs: () => Date.now() * 1e6 }, options: { patience: 1 } }
-  const scope = { run, session: { patience: 1 }, signal: new AbortController().signal } as unknown as Scope
+  const scope = { run, session: { patience: 1 }, signal: new AbortController().signal } as unknown as CommandScope
   const parsed = raft === null ? null : parseLine(line, { ...labContext, mode: raft })
   if (parsed?.ok !== true || parsed.command.name !== 'expect') throw new Error(`${line} is no expect`)
   const answer = executeExpect(scope, parsed.command.expectation).then(({ status, text = '' }) =>

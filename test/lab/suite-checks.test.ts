@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseLab } from '../../src/lab/language/lab-file.ts'
 import { labContext } from '../../src/lab/suites/lab-files.ts'
-import { checksOf } from '../../src/lab/suites/suite-checks.ts'
+import { runFinalChecks } from '../../src/lab/suites/suite-checks.ts'
 import { openSmall } from './real-lab.ts'
 import { block, labText } from './runner.ts'
 
@@ -12,7 +12,7 @@ test('a check that comes to no verdict in its time is unknown, and the next one 
   // So little patience that no thread can answer in it.
   const lab = await openSmall({ nodes: 1, patience: 1e-8 })
   await lab.run.operate('c0', { f: 'put', key: 'x', value: '1', timeoutMs: 20_000 })
-  const checks = await checksOf(lab, true, labRun, new AbortController().signal)
+  const checks = await runFinalChecks(lab, true, labRun, new AbortController().signal)
   await lab.close()
   const late = { verdict: 'unknown', why: expect.stringMatching(/^no verdict within /), passed: false }
   expect(checks.slice(-2)).toMatchObject([

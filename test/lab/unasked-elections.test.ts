@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LabEvent } from '../../src/history/types.ts'
-import { UnaskedElections } from '../../src/lab/run/unasked-elections.ts'
+import { ElectionExplainer } from '../../src/lab/run/unasked-elections.ts'
 import { raft } from '../../src/modes/raft/raft.ts'
 
 const stall = (seconds: number, ms: number): LabEvent => ({ time: seconds * 1e9, type: 'stall', ms })
@@ -15,14 +15,14 @@ function told(
   changedS = Number.NEGATIVE_INFINITY,
 ): readonly string[] {
   const lines: string[] = []
-  const leastMs = (): number => raft.silenceMs?.({}) ?? Number.NaN
+  const leastMs = (): number => raft.failureTimeoutMs?.({}) ?? Number.NaN
   const changedNs = (): number => changedS * 1e9
   const changesRoles = (word: string): boolean => word === 'transfer'
-  const unasked = new UnaskedElections({
-    ...{ elected, leastMs, broken: () => broken, changedNs, changesRoles },
-    tell: (text) => void lines.push(text),
+  const unasked = new ElectionExplainer({
+    ...{ elected, minStallMs: leastMs, hasActiveFault: () => broken, lastFaultChangeNs: changedNs, changesRoles },
+    report: (text) => void lines.push(text),
   })
-  for (const event of events) unasked.hear(event)
+  for (const event of events) unasked.onEvent(event)
   return lines
 }
 

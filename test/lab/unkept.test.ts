@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { exitOfRun } from '../../src/report/outcome.ts'
-import { verdictTable } from '../../src/report/text.ts'
+import { formatVerdictTable } from '../../src/report/text.ts'
 import { block, labText, run } from './runner.ts'
 
 const LAB = labText(block('Ask', ['> put city Oslo timeout=10s', 'nope']), 'checks: none')
@@ -25,7 +25,7 @@ test('a result that cannot be kept is told under the verdicts of all labs, and t
       mkdirSync(join(dirname(event.result.file), '.splitbrain', 'latest', 'result.json'))
   })
   expect(ran.run.suites.map(({ cases }) => cases.map(({ status }) => status))).toEqual([['passed'], ['passed']])
-  expect(verdictTable(ran.run).slice(-2)).toEqual([
+  expect(formatVerdictTable(ran.run).slice(-2)).toEqual([
     expect.stringMatching(/^! .*result\.json cannot be written: EISDIR \(illegal operation on a directory\)$/),
     expect.stringMatching(/^2 of 2 passed/),
   ])

@@ -1,8 +1,8 @@
 /** Verdicts as expectations: `invalid` needs a witness, `unknown` fails both forms, and nothing proves nothing. */
 import { afterEach, expect, test } from 'vitest'
 import { Lab } from '../../src/lab/lab.ts'
-import { runOptions } from '../../src/lab/open.ts'
-import { operationsOf } from '../../src/lab/suites/suite-result.ts'
+import { runOptionsOf } from '../../src/lab/open.ts'
+import { operationCountsOf } from '../../src/lab/suites/suite-result.ts'
 import { freshFolder, must, openSmall, say } from './real-lab.ts'
 
 const open: Lab[] = []
@@ -43,11 +43,11 @@ test('what a check reads itself counts in no expectation and in no result', asyn
   const lab = await one()
   await must(lab, 'put city Oslo timeout=10s', 'put river Akerselva', 'check', 'expect acked = 2', 'mark', 'expect nothing-lost')
   expect(await say(lab, 'expect acked > 0 within 50ms')).toMatch(/^fail expected: .*acked\(all\) = 0/)
-  expect(operationsOf(lab)).toEqual({ ok: 2, fail: 0, info: 0 })
+  expect(operationCountsOf(lab)).toEqual({ ok: 2, fail: 0, info: 0 })
 })
 
 test('a history that was full before the end is never valid; a lie before that stays one', async () => {
-  const lab = await Lab.open({ ...runOptions({ nodes: 1, settings: { preset: 'fast' }, baseDir: freshFolder() }), historyEvents: 4 })
+  const lab = await Lab.open({ ...runOptionsOf({ nodes: 1, settings: { preset: 'fast' }, baseDir: freshFolder() }), historyEvents: 4 })
   open.push(lab)
   await must(lab, 'put city Oslo timeout=10s', 'get city')
   expect(await lab.check('linearizable')).toMatchObject({ verdict: 'valid', operations: 2 })
@@ -56,7 +56,7 @@ test('a history that was full before the end is never valid; a lie before that s
     expect(await say(lab, `expect ${form}`)).toMatch(/^unknown expected: .*the history was full before the run ended/)
   expect(await lab.check('nothing-lost')).toMatchObject({ verdict: 'unknown' })
 
-  const lying = await Lab.open({ ...runOptions({ nodes: 1, settings: { preset: 'fast' }, baseDir: freshFolder() }), historyEvents: 4 })
+  const lying = await Lab.open({ ...runOptionsOf({ nodes: 1, settings: { preset: 'fast' }, baseDir: freshFolder() }), historyEvents: 4 })
   open.push(lying)
   lie(lying, 'put', 'Oslo', null)
   lie(lying, 'get', null, 'Bergen')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { decode, decodeBriefly, decodeList, encode } from '../../src/machine/codec.ts'
+import { decode, decodeList, decodeZeroCopy, encode } from '../../src/machine/codec.ts'
 
 const recordOf = (length: number): unknown[] => [length, 'Zoë', new Uint8Array(length).fill(length % 251)]
 
@@ -18,5 +18,5 @@ it('a record that is cut short is never completed by the one before it', () => {
 
 it('a value in the middle of other bytes is read by its two places', () => {
   const one = encode(recordOf(5))
-  expect(decodeBriefly(Uint8Array.from([1, 2, ...one, 3]), 2, 2 + one.length)).toEqual(recordOf(5))
+  expect(decodeZeroCopy(Uint8Array.from([1, 2, ...one, 3]), 2, 2 + one.length)).toEqual(recordOf(5))
 })

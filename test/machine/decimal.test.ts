@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { compareDecimals, compute, normalDecimal, parseDecimal } from '../../src/machine/decimal.ts'
+import { compareDecimals, computeDecimal, normalizeDecimal, parseDecimal } from '../../src/machine/decimal.ts'
 
 test.each([
   ['add', '0.1', '0.2', '0.3'],
@@ -14,7 +14,7 @@ test.each([
   ['add', 'Oslo', '1', null],
   ['add', '1', '', null],
 ] as const)('%s %s %s = %s: exact, then six places half up', (by, held, operand, result) => {
-  expect(compute(held, by, operand)).toBe(result)
+  expect(computeDecimal(held, by, operand)).toBe(result)
 })
 
 test('numbers too large to write out are none', () => {
@@ -32,7 +32,7 @@ test.each([
   ['0x10', null],
   [`${'9'.repeat(30)}.000001`, `${'9'.repeat(30)}.000001`],
   ['9'.repeat(31), null],
-])('%s in its normal form', (text, normal) => expect(normalDecimal(text)).toBe(normal))
+])('%s in its normal form', (text, normal) => expect(normalizeDecimal(text)).toBe(normal))
 
 test('decimals compare exactly where floats would not', () => {
   expect(0.1 + 0.2 > 0.3).toBe(true)
@@ -45,9 +45,9 @@ test('decimals compare exactly where floats would not', () => {
 test('a normal decimal is its own normal form', () => {
   fc.assert(
     fc.property(fc.bigInt({ min: -(10n ** 20n), max: 10n ** 20n }), fc.integer({ min: 0, max: 999_999 }), (whole, places) => {
-      const normal = normalDecimal(`${whole}.${String(places).padStart(6, '0')}`)
+      const normal = normalizeDecimal(`${whole}.${String(places).padStart(6, '0')}`)
       expect(normal).not.toBeNull()
-      expect(normalDecimal(normal ?? '')).toBe(normal)
+      expect(normalizeDecimal(normal ?? '')).toBe(normal)
       expect(compareDecimals(normal ?? '', `${whole}.${String(places).padStart(6, '0')}`)).toBe(0)
     }),
   )

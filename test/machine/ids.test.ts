@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { byNumber, isClient, isHelper, isNode, PROBE } from '../../src/machine/ids.ts'
+import { compareIds, isClient, isHelper, isNode, PROBE } from '../../src/machine/ids.ts'
 
 test('a helper has any letter that nodes, clients and the probe do not have', () => {
   const letters = [...'abcdefghijklmnopqrstuvwxyz']
@@ -9,5 +9,5 @@ test('a helper has any letter that nodes, clients and the probe do not have', ()
 })
 
 test('in tables nodes come first, by number, and then their helpers, whatever the letter', () => {
-  expect(['v1', 'n10', 'b0', 'v0', 'n2'].sort(byNumber)).toEqual(['n2', 'n10', 'b0', 'v0', 'v1'])
+  expect(['v1', 'n10', 'b0', 'v0', 'n2'].sort(compareIds)).toEqual(['n2', 'n10', 'b0', 'v0', 'v1'])
 })

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type Block, readBlocks } from '../../src/markdown/blocks.ts'
+import { type MarkdownBlock, readBlocks } from '../../src/markdown/blocks.ts'
 
-const read = (text: string): readonly Block[] => readBlocks(text.split('\n'))
+const read = (text: string): readonly MarkdownBlock[] => readBlocks(text.split('\n'))
 
-function fencesIn(blocks: readonly Block[]): readonly Extract<Block, { kind: 'fence' }>[] {
+function fencesIn(blocks: readonly MarkdownBlock[]): readonly Extract<MarkdownBlock, { kind: 'fence' }>[] {
   return blocks.flatMap((block) => {
     if (block.kind === 'fence') return [block]
     if (block.kind === 'quote') return fencesIn(block.blocks)

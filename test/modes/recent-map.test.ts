@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
-import { RecentMap } from '../../src/modes/recent-map.ts'
+import { seededRandom } from '../../src/machine/random.ts'
+import { RecencyMap } from '../../src/modes/recent-map.ts'
 
 it('is a plain Map in which each key is deleted before it is set', () => {
-  const random = seeded('recent-map')
-  const recent = new RecentMap<number, number>()
+  const random = seededRandom('recent-map')
+  const recent = new RecencyMap<number, number>()
   const plain = new Map<number, number>()
   for (let step = 0; step < 3_000; step++) {
     const key = random.between(1, 6)

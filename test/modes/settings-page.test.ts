@@ -40,7 +40,7 @@ test('the page names each preset, and what it stands for', () => {
     }
 })
 
-function rowOf({ name, fallback, live }: SettingSpec): string {
+function rowOf({ name, defaultValue: fallback, live }: SettingSpec): string {
   return `${name} ${fallback} ${live ? 'set' : 'reset'}`
 }
 

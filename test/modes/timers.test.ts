@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { Timers } from '../../src/modes/timers.ts'
 
 describe('timers', () => {
@@ -50,7 +50,7 @@ describe('timers', () => {
 
   it('thousands of them, most called off, still run in order', () => {
     const timers = new Timers()
-    const random = seeded('timers')
+    const random = seededRandom('timers')
     const ran: number[] = []
     const expected: { readonly at: number; readonly i: number }[] = []
     for (let i = 0; i < 5_000; i++) {

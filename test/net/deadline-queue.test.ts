@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { DeadlineQueue } from '../../src/net/deadline-queue.ts'
 
 it('gives out what is due by time, first come first at ties, under random pushes and pops', () => {
-  const random = seeded('queue')
+  const random = seededRandom('queue')
   const queue = new DeadlineQueue<number>()
   const model: { atMs: number; id: number }[] = []
   for (let id = 0; id < 5_000; id++) {

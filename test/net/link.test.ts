@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { DeadlineQueue } from '../../src/net/deadline-queue.ts'
-import { FLIGHT_DATAGRAMS, HOLD_DATAGRAMS, Link, type Passage, RATE_QUEUE_BYTES, REORDER_WAIT_MS } from '../../src/net/link.ts'
+import { Link, type LinkDatagram, MAX_HELD, MAX_IN_FLIGHT, RATE_QUEUE_BYTES, REORDER_WAIT_MS } from '../../src/net/link.ts'
 import { type LinkRules, OPEN_LINK } from '../../src/net/types.ts'
-import { openEnvelope } from '../../src/node/envelope.ts'
+import { createEnvelope } from '../../src/node/envelope.ts'
 
 function linkWith(rules: Partial<LinkRules>, seed: string | number = 1): Link {
-  const link = new Link('n1', 'n2', seeded(seed))
+  const link = new Link('n1', 'n2', seededRandom(seed))
   link.setRules({ ...OPEN_LINK, ...rules }, 0)
   return link
 }
@@ -16,14 +16,14 @@ const datagram = (label: number, length = 4): Uint8Array => {
   new DataView(bytes.buffer).setUint32(0, label)
   return bytes
 }
-const label = (passage: Passage): number => new DataView(passage.bytes.buffer, passage.bytes.byteOffset).getUint32(0)
-const fates = (passages: readonly Passage[]): string[] => passages.map((passage) => passage.fate)
+const label = (passage: LinkDatagram): number => new DataView(passage.bytes.buffer, passage.bytes.byteOffset).getUint32(0)
+const fates = (passages: readonly LinkDatagram[]): string[] => passages.map((passage) => passage.fate)
 
 /** Sends `count` datagrams `everyMs` apart and lets each leave when it is due, as a relay does: what passed, in order, with the time. */
 function run(link: Link, count: number, everyMs = 0): { passed: { label: number; atMs: number }[] } {
-  const queue = new DeadlineQueue<{ passage: Passage }>()
+  const queue = new DeadlineQueue<{ passage: LinkDatagram }>()
   const passed: { label: number; atMs: number }[] = []
-  const take = (out: readonly Passage[], atMs: number): void => {
+  const take = (out: readonly LinkDatagram[], atMs: number): void => {
     for (const passage of out) {
       if (passage.fate === 'travels') queue.push(passage.releaseAtMs, { passage })
       if (passage.fate === 'passed') passed.push({ label: label(passage), atMs })
@@ -31,9 +31,9 @@ function run(link: Link, count: number, everyMs = 0): { passed: { label: number;
   }
   const pump = (untilMs: number): void => {
     for (;;) {
-      const atMs = Math.min(queue.nextMs, link.laggardUntilMs)
+      const atMs = Math.min(queue.nextMs, link.deferredUntilMs)
       if (atMs > untilMs) return
-      const due = link.laggardUntilMs === atMs ? undefined : queue.popDue(atMs)
+      const due = link.deferredUntilMs === atMs ? undefined : queue.popDue(atMs)
       take(due === undefined ? link.expire(atMs) : link.leave(due.passage, atMs), atMs)
     }
   }
@@ -181,7 +181,7 @@ describe('delay', () => {
 
   it('keeps a bounded number in flight and counts the rest', () => {
     const link = linkWith({ delayMs: 1000 })
-    for (let i = 0; i < FLIGHT_DATAGRAMS + 10; i++) link.admit(datagram(i), 0)
+    for (let i = 0; i < MAX_IN_FLIGHT + 10; i++) link.admit(datagram(i), 0)
     expect(link.counters().dropped).toEqual({ 'queue-full': 10 })
   })
 })
@@ -190,7 +190,7 @@ describe('rate', () => {
   it('what a clock tells of the past takes no time: the lab adds it to watch the cluster', () => {
     const header = { kind: 'messages', runId: 1, group: 0, from: 'n1', to: 'n2', incarnation: 1, sequence: 1 } as const
     const leaves = (past: number, payload: number): number | undefined => {
-      const bytes = openEnvelope({ ...header, time: { lamport: 1, wallMs: 1, past: new Uint8Array(past) } }, payload)
+      const bytes = createEnvelope({ ...header, time: { lamport: 1, wallMs: 1, vector: new Uint8Array(past) } }, payload)
       return linkWith({ rate: 1_000 }).admit(bytes, 0)[0]?.releaseAtMs
     }
     expect(leaves(500, 100)).toBe(leaves(0, 100))
@@ -268,9 +268,9 @@ describe('hold', () => {
   it('keeps datagrams until release and then delivers them in order', () => {
     const link = linkWith({ hold: true })
     expect(run(link, 20, 1).passed).toEqual([])
-    expect(link.heldNow).toBe(20)
+    expect(link.heldCount).toBe(20)
     expect(link.release().map(label)).toEqual(Array.from({ length: 20 }, (_, i) => i))
-    expect(link.heldNow).toBe(0)
+    expect(link.heldCount).toBe(0)
     expect(run(link, 3).passed).toHaveLength(3)
   })
 
@@ -291,18 +291,18 @@ describe('hold', () => {
 
   it('keeps a bounded number and counts what came on top', () => {
     const link = linkWith({ hold: true })
-    run(link, HOLD_DATAGRAMS + 7)
-    expect(link.counters()).toMatchObject({ held: HOLD_DATAGRAMS, dropped: { 'queue-full': 7 } })
-    expect(label(link.release().at(-1) as Passage)).toBe(HOLD_DATAGRAMS - 1)
+    run(link, MAX_HELD + 7)
+    expect(link.counters()).toMatchObject({ held: MAX_HELD, dropped: { 'queue-full': 7 } })
+    expect(label(link.release().at(-1) as LinkDatagram)).toBe(MAX_HELD - 1)
   })
 
   it('has room again after a release', () => {
     const link = linkWith({ hold: true })
-    run(link, HOLD_DATAGRAMS)
+    run(link, MAX_HELD)
     link.release()
     link.setRules({ ...OPEN_LINK, hold: true }, 0)
     run(link, 10)
-    expect(link.heldNow).toBe(10)
+    expect(link.heldCount).toBe(10)
   })
 })
 

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { expect, it } from 'vitest'
-import { NapTimer } from '../../src/net/nap-timer.ts'
+import { PreciseTimer } from '../../src/net/nap-timer.ts'
 
 /** Sets the deadlines one after the other as each fires; resolves to how early (negative: late) each was. */
 function earliness(waitsMs: readonly number[]): Promise<number[]> {
@@ -17,7 +17,7 @@ function earliness(waitsMs: readonly number[]): Promise<number[]> {
       atMs = now() + wait
       timer.set(atMs)
     }
-    const timer = new NapTimer(now, () => {
+    const timer = new PreciseTimer(now, () => {
       early.push(atMs - now())
       next()
     })
@@ -34,13 +34,13 @@ it('never fires early, near or far, and fires each deadline once', async () => {
 
 it('follows a deadline that is brought forward, and forgets one that is taken back', async () => {
   const fired: string[] = []
-  const timer = new NapTimer(
+  const timer = new PreciseTimer(
     () => performance.now(),
     () => fired.push('soon'),
   )
   timer.set(performance.now() + 3_600_000)
   timer.set(performance.now() + 2)
-  const taken = new NapTimer(
+  const taken = new PreciseTimer(
     () => performance.now(),
     () => fired.push('never'),
   )

@@ -14,7 +14,7 @@ beforeEach(() => {
 
 /** The directed links among nodes and the client that are not open. */
 function shut(ids: readonly string[] = [...NODES, 'c1']): string[] {
-  return ids.flatMap((a) => ids.filter((b) => !plan.open(a, b)).map((b) => `${a}>${b}`))
+  return ids.flatMap((a) => ids.filter((b) => !plan.isOpen(a, b)).map((b) => `${a}>${b}`))
 }
 function codeOf(act: () => void): string {
   try {
@@ -32,21 +32,21 @@ function codeOf(act: () => void): string {
 describe('partition', () => {
   it('cuts each group from each other, both ways, and nobody within', () => {
     plan.partition([['n1', 'n2'], ['n3'], ['n4', 'n5']])
-    expect(plan.linked('n1', 'n2') && plan.linked('n4', 'n5')).toBe(true)
+    expect(plan.isLinked('n1', 'n2') && plan.isLinked('n4', 'n5')).toBe(true)
     for (const [a, b] of [
       ['n1', 'n3'],
       ['n3', 'n4'],
       ['n2', 'n5'],
     ] as const) {
-      expect([plan.open(a, b), plan.open(b, a)]).toEqual([false, false])
+      expect([plan.isOpen(a, b), plan.isOpen(b, a)]).toEqual([false, false])
     }
   })
 
   it('replaces the last partition', () => {
     plan.partition([['n1'], ['n2', 'n3', 'n4', 'n5']])
     plan.partition([['n1', 'n2', 'n3', 'n4'], ['n5']])
-    expect(plan.linked('n1', 'n2')).toBe(true)
-    expect(plan.linked('n4', 'n5')).toBe(false)
+    expect(plan.isLinked('n1', 'n2')).toBe(true)
+    expect(plan.isLinked('n4', 'n5')).toBe(false)
     expect(plan.describe()).toEqual(['partition n1 n2 n3 n4 | n5'])
   })
 
@@ -55,12 +55,12 @@ describe('partition', () => {
       ['n1', 'n2'],
       ['n3', 'n4', 'n5'],
     ])
-    expect(plan.reachFrom('c1', NODES)).toBeNull()
+    expect(plan.reachableFrom('c1', NODES)).toBeNull()
     plan.partition([
       ['n1', 'n2', 'c1'],
       ['n3', 'n4', 'n5'],
     ])
-    expect(plan.reachFrom('c1', NODES)).toEqual(['n1', 'n2'])
+    expect(plan.reachableFrom('c1', NODES)).toEqual(['n1', 'n2'])
   })
 
   it('lets a node that comes later reach every side', () => {
@@ -69,7 +69,7 @@ describe('partition', () => {
       ['n3', 'n4', 'n5'],
     ])
     plan.addEndpoint('n6')
-    expect(plan.linked('n6', 'n1') && plan.linked('n6', 'n5')).toBe(true)
+    expect(plan.isLinked('n6', 'n1') && plan.isLinked('n6', 'n5')).toBe(true)
   })
 
   it('is refused with a node named twice, left out, unknown, or one side only, and then changes nothing', () => {
@@ -100,9 +100,9 @@ describe('partition', () => {
   it('by name replaces as any other, and leaves clients alone', () => {
     plan.partition([['n1'], ['n2', 'n3', 'n4', 'n5']])
     plan.partitionAs('bridge', NODES)
-    expect(plan.reachFrom('c1', NODES)).toBeNull()
-    expect(plan.linked('n3', 'n1') && plan.linked('n3', 'n5')).toBe(true)
-    expect(plan.linked('n2', 'n4')).toBe(false)
+    expect(plan.reachableFrom('c1', NODES)).toBeNull()
+    expect(plan.isLinked('n3', 'n1') && plan.isLinked('n3', 'n5')).toBe(true)
+    expect(plan.isLinked('n2', 'n4')).toBe(false)
     expect(plan.describe()).toEqual(['partition bridge: n1 n2 | n4 n5, n3 sees both'])
     plan.partitionAs('halves', ['n5', 'n4', 'n3', 'n2', 'n1'])
     expect(plan.describe()).toEqual(['partition n5 n4 n3 | n2 n1'])
@@ -115,9 +115,9 @@ describe('isolate', () => {
   it('cuts each from everyone, clients, each other and later ones included, but not from the probe', () => {
     plan.isolate(['n1', 'n2'])
     plan.addEndpoint('n6')
-    for (const other of ['n2', 'n3', 'n6', 'c1']) expect(plan.open('n1', other) || plan.open(other, 'n1')).toBe(false)
-    expect(plan.linked('n1', 'p0')).toBe(true)
-    expect(plan.linked('n3', 'n4')).toBe(true)
+    for (const other of ['n2', 'n3', 'n6', 'c1']) expect(plan.isOpen('n1', other) || plan.isOpen(other, 'n1')).toBe(false)
+    expect(plan.isLinked('n1', 'p0')).toBe(true)
+    expect(plan.isLinked('n3', 'n4')).toBe(true)
   })
 
   it('adds, once each', () => {
@@ -131,7 +131,7 @@ describe('cut', () => {
   it('one way shuts only that way', () => {
     plan.cut(['n1'], ['n2', 'n3'], true)
     expect(shut()).toEqual(['n1>n2', 'n1>n3'])
-    expect(plan.linked('n1', 'n2')).toBe(false)
+    expect(plan.isLinked('n1', 'n2')).toBe(false)
     expect(plan.describe()).toEqual(['cut n1 -> n2 n3'])
   })
 
@@ -164,7 +164,7 @@ describe('heal', () => {
     plan.link(['n4'], ['n5'], false, { delayMs: 50 })
     plan.heal()
     expect(plan.describe()).toEqual(['hold n1 -> n2', 'link n4 | n5 delay=50ms'])
-    plan.released()
+    plan.clearHolds()
     plan.clearLinks()
     expect(plan.describe()).toEqual([])
     expect(plan.takeUpdates()).toEqual([])
@@ -176,7 +176,7 @@ describe('hold', () => {
     plan.hold(['n1'], ['n2'], true)
     expect(plan.rules('n1', 'n2')).toEqual({ ...OPEN_LINK, hold: true })
     expect(shut()).toEqual(['n1>n2'])
-    expect(plan.linked('n2', 'n1')).toBe(false)
+    expect(plan.isLinked('n2', 'n1')).toBe(false)
   })
 
   it('of one endpoint from itself is refused', () => {
@@ -204,11 +204,11 @@ describe('link', () => {
   })
 
   it('is bent while any rule is in force, and straight when each was taken back to zero', () => {
-    expect(plan.bent).toBe(false)
+    expect(plan.isImpaired).toBe(false)
     plan.link(['n1'], ['n2'], true, { jitterMs: 1 })
-    expect(plan.bent).toBe(true)
+    expect(plan.isImpaired).toBe(true)
     plan.link(['n1'], ['n2'], false, { jitterMs: 0 })
-    expect(plan.bent).toBe(false)
+    expect(plan.isImpaired).toBe(false)
     expect(plan.rules('n1', 'n2')).toEqual(OPEN_LINK)
   })
 
@@ -226,14 +226,14 @@ describe('link', () => {
     plan.link(['n1'], ['n2'], true, { shape: 'uniform' })
     expect(plan.rules('n1', 'n2')).toEqual({ ...OPEN_LINK, delayMs: 20 })
     plan.link(['n1'], ['n2'], true, { delayMs: 0 })
-    expect([plan.bent, plan.describe()]).toEqual([false, []])
+    expect([plan.isImpaired, plan.describe()]).toEqual([false, []])
     plan.link(['n1'], ['n3'], true, { shape: 'uniform' })
-    expect([plan.bent, plan.describe()]).toEqual([false, []])
+    expect([plan.isImpaired, plan.describe()]).toEqual([false, []])
   })
 
   it('does not cut, and a cut link keeps its rules for later', () => {
     plan.link(['n1'], ['n2'], false, { loss: 1 })
-    expect(plan.linked('n1', 'n2')).toBe(true)
+    expect(plan.isLinked('n1', 'n2')).toBe(true)
     plan.cut(['n1'], ['n2'], false)
     expect(plan.rules('n1', 'n2')).toEqual({ ...OPEN_LINK, cut: true, loss: 1 })
   })
@@ -274,14 +274,14 @@ describe('what the shim is told', () => {
     plan.hold(NODES, NODES, true)
     const touched = plan.takeUpdates().filter(({ from, to }) => from === to || from === 'p0' || to === 'p0')
     expect(touched).toEqual([])
-    expect(plan.linked('p0', 'n1') && plan.linked('n1', 'n1')).toBe(true)
-    expect(plan.reachFrom('p0', NODES)).toBeNull()
+    expect(plan.isLinked('p0', 'n1') && plan.isLinked('n1', 'n1')).toBe(true)
+    expect(plan.reachableFrom('p0', NODES)).toBeNull()
   })
 })
 
 it('a client whose way back is cut cannot reach that node', () => {
   plan.cut(['n2'], ['c1'], true)
-  expect(plan.reachFrom('c1', NODES)).toEqual(['n1', 'n3', 'n4', 'n5'])
+  expect(plan.reachableFrom('c1', NODES)).toEqual(['n1', 'n3', 'n4', 'n5'])
 })
 
 it('whoever mends only their own cuts leaves those of others alone', () => {
@@ -290,9 +290,9 @@ it('whoever mends only their own cuts leaves those of others alone', () => {
   plan.cut(['n1'], ['n2'], false)
   plan.cut(['n1'], ['n2'], true, 'chaos')
   plan.isolate(['n3'], 'chaos')
-  plan.healOf('chaos')
+  plan.healOwnedBy('chaos')
   expect(plan.describe()).toEqual(['cut n1 | n2'])
-  expect(plan.linked('n1', 'n3')).toBe(true)
+  expect(plan.isLinked('n1', 'n3')).toBe(true)
   plan.heal()
   expect(plan.describe()).toEqual([])
 })
@@ -300,7 +300,7 @@ it('whoever mends only their own cuts leaves those of others alone', () => {
 it('whoever takes back their own isolation or bend leaves what another did to the same node', () => {
   for (const by of [undefined, 'chaos']) plan.isolate(['n1'], by)
   expect(plan.describe()).toEqual(['isolate n1'])
-  plan.healOf('chaos')
+  plan.healOwnedBy('chaos')
   expect(plan.describe()).toEqual(['isolate n1'])
   plan.link(['n1'], ['n2'], false, { delayMs: 20 })
   plan.link(['n1'], ['n2', 'n3'], false, { delayMs: 5, jitterMs: 5 }, 'chaos')
@@ -309,17 +309,17 @@ it('whoever takes back their own isolation or bend leaves what another did to th
   expect(plan.describe()).toEqual(['isolate n1', 'link n1 | n2 delay=20ms'])
   plan.link(['n1'], ['n2'], false, { loss: 1 }, 'chaos')
   plan.clearLinks()
-  expect(plan.bent).toBe(false)
+  expect(plan.isImpaired).toBe(false)
 })
 
 it('hold keeps one direction or both, as it is asked', () => {
   const plan = new NetworkPlan()
   for (const id of ['n1', 'n2']) plan.addEndpoint(id)
   plan.hold(['n1'], ['n2'], true)
-  expect([plan.open('n1', 'n2'), plan.open('n2', 'n1')]).toEqual([false, true])
-  plan.released()
+  expect([plan.isOpen('n1', 'n2'), plan.isOpen('n2', 'n1')]).toEqual([false, true])
+  plan.clearHolds()
   plan.hold(['n1'], ['n2'], false)
-  expect([plan.open('n1', 'n2'), plan.open('n2', 'n1')]).toEqual([false, false])
+  expect([plan.isOpen('n1', 'n2'), plan.isOpen('n2', 'n1')]).toEqual([false, false])
   expect(plan.describe()).toEqual(['hold n1 | n2'])
 })
 
@@ -335,7 +335,7 @@ describe('an endpoint that leaves', () => {
     plan.takeUpdates()
     plan.removeEndpoint('n5')
     expect(plan.describe()).toEqual(['partition n1 n2 | n3 n4', 'cut n1 -> n2', 'link n1 -> n2 loss=50%'])
-    expect(plan.linked('n1', 'n3')).toBe(false)
+    expect(plan.isLinked('n1', 'n3')).toBe(false)
     const updates = plan.takeUpdates()
     expect(updates.length).toBeGreaterThan(0)
     for (const { from, to, rules } of updates) {

@@ -1,7 +1,7 @@
 /** The shim as the lab has it: a thread of its own and real sockets. Needs the built `dist/shim.cjs`. */
 import { createSocket } from 'node:dgram'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { ShimError, startShim } from '../../src/net/shim.ts'
 import { type LinkRules, OPEN_LINK, type Shim } from '../../src/net/types.ts'
 import { openPeer, type Peer, until } from './peer.ts'
@@ -270,7 +270,7 @@ describe('what may go wrong', () => {
   })
 
   it('a hundred thousand random datagrams, from a stranger and from a mapped port, neither stop it nor grow it', async () => {
-    const random = seeded('garbage')
+    const random = seededRandom('garbage')
     const stranger = await openPeer()
     const garbage = Array.from({ length: 64 }, () => Uint8Array.from({ length: random.between(0, 1_200) }, () => random.between(0, 255)))
     await bend('n1', 'n2', { corrupt: 0.1, duplicate: 0.1, reorder: 0.1, loss: 0.1, delayMs: 1, jitterMs: 1 })

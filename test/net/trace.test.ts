@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { TRACE_RECORDS, TraceRing, unpackTrace } from '../../src/net/trace.ts'
-import { headLength, openEnvelope } from '../../src/node/envelope.ts'
+import { createEnvelope, headLength } from '../../src/node/envelope.ts'
 
 it('gives what came since the last take, oldest first, with fate and times', () => {
   const ring = new TraceRing()
-  const [n1, n2, c0] = [ring.name('n1'), ring.name('n2'), ring.name('c0')]
-  expect(ring.name('n2')).toBe(n2)
+  const [n1, n2, c0] = [ring.codeOf('n1'), ring.codeOf('n2'), ring.codeOf('c0')]
+  expect(ring.codeOf('n2')).toBe(n2)
   const short = Uint8Array.from([1, 2, 3])
   const long = new Uint8Array(65_507).map((_, i) => i)
   ring.push(n1, n2, short, 'passed', 1_000, 2_000)
@@ -22,9 +22,9 @@ it('gives what came since the last take, oldest first, with fate and times', () 
 
 it('heads that later ones have written over are empty, and the others whole', () => {
   const ring = new TraceRing()
-  const [n1, n2] = [ring.name('n1'), ring.name('n2')]
+  const [n1, n2] = [ring.codeOf('n1'), ring.codeOf('n2')]
   // The head of this one is as long as its past, which is the longest that can be told.
-  const large = openEnvelope(
+  const large = createEnvelope(
     {
       kind: 'messages',
       runId: 1,
@@ -33,7 +33,7 @@ it('heads that later ones have written over are empty, and the others whole', ()
       to: 'n2',
       incarnation: 1,
       sequence: 1,
-      time: { lamport: 1, wallMs: 0, past: new Uint8Array(5_000).fill(7) },
+      time: { lamport: 1, wallMs: 0, vector: new Uint8Array(5_000).fill(7) },
     },
     100,
   )
@@ -49,7 +49,7 @@ it('heads that later ones have written over are empty, and the others whole', ()
 
 it('keeps the newest and counts what it lost', () => {
   const ring = new TraceRing()
-  const [n1, n2] = [ring.name('n1'), ring.name('n2')]
+  const [n1, n2] = [ring.codeOf('n1'), ring.codeOf('n2')]
   for (let i = 0; i < 10; i++) ring.push(n1, n2, Uint8Array.of(i), 'loss', i, Number.NaN)
   ring.take()
   for (let i = 0; i < TRACE_RECORDS + 123; i++) ring.push(n1, n2, Uint8Array.of(i), 'loss', i, Number.NaN)

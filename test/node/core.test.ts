@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { AssertionFailed } from '../../src/machine/assert.ts'
 import { emptyOutput, type Message } from '../../src/machine/contract.ts'
-import { MAX_DATAGRAM } from '../../src/node/envelope.ts'
-import { decodeMark } from '../../src/node/log-format.ts'
+import { MAX_DATAGRAM_BYTES } from '../../src/node/envelope.ts'
+import { decodeSyncMark } from '../../src/node/log-format.ts'
 import { crc32, datagramsOf, makeCore, NO_STREAMS, RUN, Scripted, startedCore, text, whole } from './support.ts'
 
 interface Note extends Message {
@@ -37,7 +37,7 @@ describe('the wire', () => {
   it('opens another datagram when one is full, and fragments what fits in none', () => {
     const sent = [note(1, 3000), note(2, 3000), note(3, 3000), note(4, 69_000), note(5)]
     const datagrams = datagramsOf('n1', 'n2', sent)
-    expect(Math.max(...datagrams.map((bytes) => bytes.length))).toBeLessThanOrEqual(MAX_DATAGRAM)
+    expect(Math.max(...datagrams.map((bytes) => bytes.length))).toBeLessThanOrEqual(MAX_DATAGRAM_BYTES)
     expect(datagrams).toHaveLength(2 + 9 + 1)
     expect(deliver([...datagrams].reverse()).machine.messages).toHaveLength(5)
     expect(deliver(datagrams).machine.messages).toEqual(sent)
@@ -152,7 +152,7 @@ describe('the disk', () => {
     core.stored('log', 1)
     const [next] = core.turn(5, 5).writes
     expect(next).toMatchObject({ stream: 'log', upTo: 4, offset: writes[0]?.bytes.length })
-    expect(decodeMark(next?.mark ?? new Uint8Array(), crc32)).toBe((next?.offset ?? 0) + (next?.bytes.length ?? 0))
+    expect(decodeSyncMark(next?.mark ?? new Uint8Array(), crc32)).toBe((next?.offset ?? 0) + (next?.bytes.length ?? 0))
   })
 
   it('does not let one stream wait for the other', () => {
@@ -179,7 +179,7 @@ describe('the disk', () => {
     const second = makeCore('n1', reborn, { incarnation: 2 })
     const recovered = second.recover({ log: whole(torn, write.mark), bulk: NO_STREAMS.bulk }, false)
     expect(recovered).toMatchObject({ keep: { log: write.bytes.length, bulk: 0 }, tornBytes: 3 })
-    expect(decodeMark(recovered.marks.log, crc32)).toBe(write.bytes.length)
+    expect(decodeSyncMark(recovered.marks.log, crc32)).toBe(write.bytes.length)
     const turn = second.turn(0, 0)
     expect(reborn.inputs).toEqual([{ kind: 'start', log: [text('a'), text('b')], bulk: [], lostDisk: false, incarnation: 2 }])
     expect(turn.events).toEqual([{ type: 'torn-tail', stream: 'log', bytes: 3 }])

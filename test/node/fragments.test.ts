@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type Fragment, Reassembly } from '../../src/node/fragments.ts'
+import { type Fragment, Reassembler } from '../../src/node/fragments.ts'
 
 function split(messageId: number, whole: Uint8Array, size: number): Fragment[] {
   const count = Math.ceil(whole.length / size)
@@ -29,7 +29,7 @@ describe('reassembly', () => {
           ]),
         )
         const shuffled = all.map((fragment) => ({ fragment, key: luck.next().value })).sort((a, b) => a.key - b.key)
-        const reassembly = new Reassembly()
+        const reassembly = new Reassembler()
         const whole = new Map<number, Uint8Array[]>()
         for (const { fragment } of shuffled) {
           const done = reassembly.add('n1', 1, fragment, 0)
@@ -46,7 +46,7 @@ describe('reassembly', () => {
   it('never gives a message of which a fragment was lost', () => {
     fc.assert(
       fc.property(message, fc.nat(), ({ fragments }, lost) => {
-        const reassembly = new Reassembly()
+        const reassembly = new Reassembler()
         const rest = fragments.filter((fragment) => fragment.index !== lost % fragments.length)
         for (const fragment of [...rest, ...rest]) expect(reassembly.add('n1', 1, fragment, 0)).toBeNull()
       }),
@@ -54,7 +54,7 @@ describe('reassembly', () => {
   })
 
   it('keeps senders and incarnations apart', () => {
-    const reassembly = new Reassembly()
+    const reassembly = new Reassembler()
     const [a, b] = split(1, Uint8Array.of(1, 2), 1)
     if (a === undefined || b === undefined) throw new Error('two fragments')
     expect(reassembly.add('n1', 1, a, 0)).toBeNull()
@@ -64,19 +64,19 @@ describe('reassembly', () => {
   })
 
   it('forgets what contradicts itself', () => {
-    const reassembly = new Reassembly()
+    const reassembly = new Reassembler()
     const chunk = Uint8Array.of(1)
     reassembly.add('n1', 1, { messageId: 1, total: 3, index: 0, count: 3, chunk }, 0)
     expect(reassembly.add('n1', 1, { messageId: 1, total: 4, index: 1, count: 3, chunk }, 0)).toBeNull()
     reassembly.add('n1', 1, { messageId: 2, total: 9, index: 0, count: 2, chunk }, 0)
     expect(reassembly.add('n1', 1, { messageId: 2, total: 9, index: 1, count: 2, chunk }, 0)).toBeNull()
-    expect(reassembly.forgotten).toBe(2)
+    expect(reassembly.discarded).toBe(2)
     expect(reassembly.held).toEqual({ messages: 0, bytes: 0 })
   })
 
   it('stays within its bounds on count, bytes and age, oldest out first', () => {
     const limits = { messages: 10, bytes: 1000, ageUs: 100 }
-    const reassembly = new Reassembly(limits)
+    const reassembly = new Reassembler(limits)
     for (let id = 0; id < 500; id++) {
       reassembly.add('n1', 1, { messageId: id, total: 400, index: 0, count: 2, chunk: new Uint8Array(id % 300) }, id)
       expect(reassembly.held.messages).toBeLessThanOrEqual(limits.messages)

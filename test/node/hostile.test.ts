@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../src/machine/codec.ts'
-import { seeded } from '../../src/machine/random.ts'
-import { openEnvelope, seal } from '../../src/node/envelope.ts'
+import { seededRandom } from '../../src/machine/random.ts'
+import { createEnvelope, sealEnvelope } from '../../src/node/envelope.ts'
 import { endOfValue } from '../../src/node/message-shape.ts'
 import { crc32, datagramsOf, RUN, Scripted, startedCore } from './support.ts'
 
-const random = seeded('hostile')
+const random = seededRandom('hostile')
 const valid = [
   ...datagramsOf('n1', 'n2', [{ type: 'append', entries: [1, 'two', { three: null }] } as never]),
   ...datagramsOf('n1', 'n2', [{ type: 'large', body: new Uint8Array(20_000) } as never]),
@@ -32,9 +32,9 @@ function sealedNoise(): Uint8Array {
     payload[2] = random.pick([0xdc, 0xdd, 0xde, 0xdf, 0xc6, 0xc9, 0xdb, 0x9f, 0x8f])
   }
   const kind = random.chance(0.5) ? 'messages' : 'fragment'
-  const bytes = openEnvelope({ kind, runId: RUN, group: 0, from: 'n1', to: 'n2', incarnation: 1, sequence: 0 }, payload.length)
+  const bytes = createEnvelope({ kind, runId: RUN, group: 0, from: 'n1', to: 'n2', incarnation: 1, sequence: 0 }, payload.length)
   bytes.set(payload, bytes.length - payload.length)
-  return seal(bytes, crc32)
+  return sealEnvelope(bytes, crc32)
 }
 
 const isPlainValue = (bytes: Uint8Array): boolean => endOfValue(bytes, 0) === bytes.length

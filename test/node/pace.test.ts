@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Message } from '../../src/machine/contract.ts'
-import { bufferBytes, Pace, SENDER_PACE } from '../../src/node/pace.ts'
+import { Pacer, SENDER_PACE, socketBufferCost } from '../../src/node/pace.ts'
 import { Scripted, startedCore } from './support.ts'
 
 /** What Linux 6 counts for datagrams of these lengths: 425,984 bytes of buffer through how many of them it kept. */
@@ -17,23 +17,23 @@ const MEASURED: readonly (readonly [length: number, bytes: number])[] = [
 ]
 
 it.each(MEASURED)('a datagram of %i bytes takes about %i of a socket buffer', (length, bytes) => {
-  expect(bufferBytes(length) / bytes).toBeGreaterThan(0.95)
-  expect(bufferBytes(length) / bytes).toBeLessThanOrEqual(1)
+  expect(socketBufferCost(length) / bytes).toBeGreaterThan(0.95)
+  expect(socketBufferCost(length) / bytes).toBeLessThanOrEqual(1)
 })
 
 describe('a pace', () => {
   it('lets a burst out at once, then no more than is read', () => {
-    const limits = { burstBytes: 10 * bufferBytes(7800), bytesPerUs: 1 }
-    const pace = new Pace(limits)
+    const limits = { burstBytes: 10 * socketBufferCost(7800), bytesPerUs: 1 }
+    const pace = new Pacer(limits)
     const left: number[] = []
-    for (let nowUs = 0; left.length < 30; nowUs = pace.nextUs(7800)) while (pace.take(7800, nowUs)) left.push(nowUs)
+    for (let nowUs = 0; left.length < 30; nowUs = pace.nextUs(7800)) while (pace.trySend(7800, nowUs)) left.push(nowUs)
     expect(left.slice(0, 10)).toEqual(Array(10).fill(0))
-    for (const [i, atUs] of left.entries()) expect(atUs).toBe(Math.max(0, (i - 9) * bufferBytes(7800)))
+    for (const [i, atUs] of left.entries()) expect(atUs).toBe(Math.max(0, (i - 9) * socketBufferCost(7800)))
   })
 
   it('lets out what is larger than a burst, alone', () => {
-    const pace = new Pace({ burstBytes: 100, bytesPerUs: 1 })
-    expect([pace.take(7800, 0), pace.take(1, 0), pace.take(7800, 5000), pace.take(7800, bufferBytes(7800))]).toEqual([
+    const pace = new Pacer({ burstBytes: 100, bytesPerUs: 1 })
+    expect([pace.trySend(7800, 0), pace.trySend(1, 0), pace.trySend(7800, 5000), pace.trySend(7800, socketBufferCost(7800))]).toEqual([
       true,
       false,
       false,
@@ -64,7 +64,7 @@ describe('a node that says much at once', () => {
     let turns = 0
     let turn = first
     for (; turn.datagrams.length > 0; turn = core.turn(turn.deadlineUs, 0)) {
-      const bytes = turn.datagrams.filter(({ to }) => to === 'n2').reduce((sum, one) => sum + bufferBytes(one.bytes.length), 0)
+      const bytes = turn.datagrams.filter(({ to }) => to === 'n2').reduce((sum, one) => sum + socketBufferCost(one.bytes.length), 0)
       expect(bytes).toBeLessThanOrEqual(SENDER_PACE.burstBytes)
       for (const { to, bytes } of turn.datagrams) if (to === 'n2') receiver.receive('n1', bytes)
       turns++

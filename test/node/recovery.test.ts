@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type Batch, encodeBatch, encodeDropNotice, encodeMark } from '../../src/node/log-format.ts'
+import { encodeBatch, encodeDropNotice, encodeSyncMark, type WalBatch } from '../../src/node/log-format.ts'
 import { DamagedStream, recoverStream } from '../../src/node/recovery.ts'
-import type { Segment } from '../../src/node/types.ts'
+import type { WalSegment } from '../../src/node/types.ts'
 import { crc32, text, whole } from './support.ts'
 
 const BATCHES = [['one', 'two'], ['three'], ['', 'four', 'five']]
@@ -23,7 +23,7 @@ function stream(batches: readonly (readonly string[])[] = BATCHES): { bytes: Uin
 
 function recover(bytes: Uint8Array, mark: number | null): { records: string[]; length: number; tornBytes: number } | { damaged: number } {
   try {
-    const { records, length, tornBytes } = recoverStream('log', whole(bytes, mark === null ? null : encodeMark(mark, crc32)), crc32)
+    const { records, length, tornBytes } = recoverStream('log', whole(bytes, mark === null ? null : encodeSyncMark(mark, crc32)), crc32)
     return { records: records.map((record) => new TextDecoder().decode(record)), length, tornBytes }
   } catch (error) {
     if (error instanceof DamagedStream) return { damaged: error.offset }
@@ -113,7 +113,7 @@ describe('a stream after a crash', () => {
   })
 
   it('takes an unreadable mark for none', () => {
-    const broken = flipped(encodeMark(third, crc32), 3)
+    const broken = flipped(encodeSyncMark(third, crc32), 3)
     const torn = bytes.subarray(0, third - 1)
     expect(recoverStream('log', whole(torn, broken), crc32).length).toBe(second)
     expect(recoverStream('log', whole(torn, new Uint8Array(5)), crc32).length).toBe(second)
@@ -122,7 +122,7 @@ describe('a stream after a crash', () => {
   it('says which stream is damaged, where, and why', () => {
     const error = (() => {
       try {
-        return recoverStream('bulk', whole(flipped(bytes, (first + 30) * 8), encodeMark(third, crc32)), crc32)
+        return recoverStream('bulk', whole(flipped(bytes, (first + 30) * 8), encodeSyncMark(third, crc32)), crc32)
       } catch (thrown) {
         return thrown
       }
@@ -138,10 +138,10 @@ describe('a stream in segments', () => {
   const [one, two, three] = parts
   const end = (three?.offset ?? 0) + (three?.bytes.length ?? 0)
 
-  function segments(...groups: readonly (readonly string[])[]): Segment[] {
-    const found: Segment[] = []
+  function segments(...groups: readonly (readonly string[])[]): WalSegment[] {
+    const found: WalSegment[] = []
     let [offset, crc] = [0, 0]
-    const add = (batch: Batch): Uint8Array => {
+    const add = (batch: WalBatch): Uint8Array => {
       offset += batch.bytes.length
       crc = batch.crc
       return batch.bytes
@@ -155,10 +155,10 @@ describe('a stream in segments', () => {
     return found
   }
 
-  function read(found: readonly (Segment | undefined)[], mark: number | null): string[] | string {
+  function read(found: readonly (WalSegment | undefined)[], mark: number | null): string[] | string {
     const kept = found.filter((segment) => segment !== undefined)
     try {
-      const { records } = recoverStream('log', { segments: kept, mark: mark === null ? null : encodeMark(mark, crc32) }, crc32)
+      const { records } = recoverStream('log', { segments: kept, mark: mark === null ? null : encodeSyncMark(mark, crc32) }, crc32)
       return records.map((record) => new TextDecoder().decode(record))
     } catch (error) {
       if (error instanceof DamagedStream) return error.message

@@ -9,12 +9,12 @@ import {
   type StepInput,
 } from '../../src/machine/contract.ts'
 import { NodeCore, type NodeCoreOptions } from '../../src/node/core.ts'
-import { NOTHING_STORED, type StoredStream } from '../../src/node/types.ts'
+import { EMPTY_STREAM, type StoredStream } from '../../src/node/types.ts'
 
 export { crc32 }
 
 export const RUN = 7
-export const NO_STREAMS = { log: NOTHING_STORED, bulk: NOTHING_STORED }
+export const NO_STREAMS = { log: EMPTY_STREAM, bulk: EMPTY_STREAM }
 
 /** A stream in one segment, as each begins. */
 export function whole(bytes: Uint8Array, mark: Uint8Array | null): StoredStream {

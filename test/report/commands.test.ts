@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { main } from '../../src/cli/main.ts'
-import type { Rooms } from '../../src/cli/rooms.ts'
+import type { CliModules } from '../../src/cli/rooms.ts'
 import { EnvironmentFailure } from '../../src/host/failure.ts'
 import { indexPage } from '../../src/report/page/index-page.ts'
 import type { RunResult } from '../../src/report/result.ts'
@@ -21,7 +21,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-const rooms: Partial<Rooms> = {
+const rooms: Partial<CliModules> = {
   findRun: async (name) => join(folder, name),
   writePage: async (from, file) => {
     if (from.includes('theirs')) throw new EnvironmentFailure(`the report ${file} cannot be written: EACCES (permission denied)`)
@@ -33,7 +33,7 @@ const rooms: Partial<Rooms> = {
 }
 
 async function cli(argv: readonly string[], result?: RunResult) {
-  const runLabs: Rooms['runLabs'] = async (_, report) => {
+  const runLabs: CliModules['runLabs'] = async (_, report) => {
     const done = result ?? run()
     for (const one of done.suites) report({ type: 'suite-end', result: one })
     return done

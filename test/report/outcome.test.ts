@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { exitOfError, exitOfRun, exitOfSuite, strongestExit } from '../../src/report/outcome.ts'
+import { combineExitCodes, exitOfError, exitOfRun, exitOfSuite } from '../../src/report/outcome.ts'
 import { block, check, failedBlock, run, suite } from './example.ts'
 
 describe('of several codes the first in the order 130, 2, 3, 1, 4, 124', () => {
@@ -9,15 +9,15 @@ describe('of several codes the first in the order 130, 2, 3, 1, 4, 124', () => {
   it('each beats all that come after it, wherever it stands', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...order), { minLength: 1, maxLength: 8 }), (codes) => {
-        expect(strongestExit(codes)).toBe(order.find((code) => codes.includes(code)))
+        expect(combineExitCodes(codes)).toBe(order.find((code) => codes.includes(code)))
       }),
     )
   })
 
   it('nothing at all passes, and a code nobody knows is not lost', () => {
-    expect(strongestExit([])).toBe(0)
-    expect(strongestExit([0, 77])).toBe(77)
-    expect(strongestExit([77, 124])).toBe(124)
+    expect(combineExitCodes([])).toBe(0)
+    expect(combineExitCodes([0, 77])).toBe(77)
+    expect(combineExitCodes([77, 124])).toBe(124)
   })
 })
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { SHIVIZ_LINES, shivizLog } from '../../src/report/shiviz.ts'
+import { SHIVIZ_REGEX, shivizLog } from '../../src/report/shiviz.ts'
 import type { MessageRecord } from '../../src/stream/events.ts'
-import { ofMessage } from '../../src/stream/happenings.ts'
+import { stampedEventOfMessage } from '../../src/stream/happenings.ts'
 
 const sent = (atUs: number, from: string, to: string, stamp: string, fate = 'passed'): MessageRecord => [
   atUs,
@@ -52,8 +52,8 @@ it('a log that ShiViz takes, though only a part of the events was recorded', () 
     sent(40, 'n1', 'n2', '4 n1/2:4 n1:52'),
     sent(50, 'n3', 'n1', '90 n3:8 n1/2:4 n1:52 n2:12'),
   ]
-  const file = shivizLog(records.flatMap((record) => ofMessage(record) ?? []))
-  expect(read(file, SHIVIZ_LINES), 'pasted whole').toEqual(uploaded(file))
+  const file = shivizLog(records.flatMap((record) => stampedEventOfMessage(record) ?? []))
+  expect(read(file, SHIVIZ_REGEX), 'pasted whole').toEqual(uploaded(file))
   expect(uploaded(file)).toEqual([
     { host: 'n1', clock: { n1: 1 }, event: 'append to n2 (n1:40)' },
     { host: 'n2', clock: { n2: 1, n1: 1 }, event: 'append to n3 (n2:12)' },
@@ -64,5 +64,5 @@ it('a log that ShiViz takes, though only a part of the events was recorded', () 
 })
 
 it('the page names the expression', () => {
-  expect(readFileSync('docs/clocks.md', 'utf8')).toContain(`\n${SHIVIZ_LINES}\n`)
+  expect(readFileSync('docs/clocks.md', 'utf8')).toContain(`\n${SHIVIZ_REGEX}\n`)
 })

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { annotations, stepSummary } from '../../src/report/github.ts'
+import { githubAnnotations, githubStepSummary } from '../../src/report/github.ts'
 import { toJson } from '../../src/report/json.ts'
 import { toJunit } from '../../src/report/junit.ts'
-import { inRepository, repositoryRoot } from '../../src/report/repository.ts'
+import { repositoryRoot, withRepositoryPaths } from '../../src/report/repository.ts'
 import type { RunEvent, SuiteResult } from '../../src/report/result.ts'
-import { progressLines, verdictTable } from '../../src/report/text.ts'
+import { formatVerdictTable, progressLines } from '../../src/report/text.ts'
 import { block, check, failedBlock, run, suite } from './example.ts'
 
 const bad = suite({ cases: [block(), failedBlock, block({ heading: 'One back', status: 'skipped' })] })
@@ -66,7 +66,7 @@ describe('a run as text', () => {
       '  ✗ n1 crashed: signal SIGSEGV (+1.204s), and no command of the lab explains it',
       '    again     splitbrain run labs/raft.md --seed 7',
     ])
-    expect(annotations(run(suite({ incidents: [death] })))).toEqual([
+    expect(githubAnnotations(run(suite({ incidents: [death] })))).toEqual([
       '::error file=labs/raft.md,line=1,title=no node dies by itself [raft]::n1 crashed: signal SIGSEGV (+1.204s), and no command of the lab explains it%0Asplitbrain run labs/raft.md --seed 7',
     ])
     expect(JSON.parse(toJson(run(suite({ incidents: [death] }))))).toMatchObject({
@@ -100,7 +100,7 @@ describe('a run as text', () => {
 
   it('the verdict table sets the modes side by side and counts repeats', () => {
     const other = { file: 'labs/bank.md' }
-    const lines = verdictTable(
+    const lines = formatVerdictTable(
       run(suite(), suite({ round: 2, cases: [failedBlock] }), suite({ ...other }), suite({ ...other, mode: 'dynamo', cut: 'time-limit' })),
     )
     expect(lines).toEqual([
@@ -134,7 +134,7 @@ describe('a lab that ran in several modes', () => {
   const side = run(raft, dynamo, suite({ file: 'labs/one.md' }))
 
   it('has each verdict on a row, the modes side by side, in text', () => {
-    expect(verdictTable(side).slice(1, 8)).toEqual([
+    expect(formatVerdictTable(side).slice(1, 8)).toEqual([
       'lab             raft                      dynamo',
       'labs/cap.md     passed                    passed',
       '  operations    12 ok, 4 fail, 1 unknown  17 ok',
@@ -169,21 +169,21 @@ describe('a lab that ran in several modes', () => {
   })
 
   it('in the GitHub summary, with what a cell may not hold escaped', () => {
-    expect(stepSummary(side)).toContain('| linearizable | valid | invalid |')
-    expect(stepSummary(side)).toContain('|---|---|---|\n| result | passed | passed |')
-    expect(stepSummary(run(raft))).not.toContain('linearizable')
+    expect(githubStepSummary(side)).toContain('| linearizable | valid | invalid |')
+    expect(githubStepSummary(side)).toContain('|---|---|---|\n| result | passed | passed |')
+    expect(githubStepSummary(run(raft))).not.toContain('linearizable')
   })
 
   it('says of several rounds what the exit code says, whichever came first', () => {
     const unknown = suite({ checks: [check({ verdict: 'unknown', passed: false })] })
     const rounds = run(unknown, suite({ round: 2, cases: [failedBlock] }), suite({ round: 3 }))
-    expect(verdictTable(rounds)).toContain('labs/raft.md  failed (1/3)')
+    expect(formatVerdictTable(rounds)).toContain('labs/raft.md  failed (1/3)')
   })
 
   it('a verdict at the end stands over what was asked before, and rounds count in the result', () => {
     const again = run(raft, suite({ ...raft, round: 2, checks: [check({ verdict: 'unknown' })] }), dynamo)
-    expect(verdictTable(again)).toContain('  linearizable  unknown                   invalid')
-    expect(verdictTable(again)).toContain('labs/cap.md     unknown (1/2)             passed')
+    expect(formatVerdictTable(again)).toContain('  linearizable  unknown                   invalid')
+    expect(formatVerdictTable(again)).toContain('labs/cap.md     unknown (1/2)             passed')
   })
 })
 
@@ -200,25 +200,24 @@ describe('JSON', () => {
 describe('GitHub', () => {
   it('annotates the line of the command, escaped, and only the first ten', () => {
     const odd = block({ ...failedBlock, heading: 'a: b, 100%', why: 'one\ntwo' })
-    expect(annotations(run(suite({ cases: [odd] })))).toEqual([
+    expect(githubAnnotations(run(suite({ cases: [odd] })))).toEqual([
       '::error file=labs/raft.md,line=22,title=a%3A b%2C 100%25 [raft]::one%0Atwo%0Asplitbrain run labs/raft.md --seed 7',
     ])
-    expect(annotations(run(...Array.from({ length: 14 }, () => bad)))).toHaveLength(10)
+    expect(githubAnnotations(run(...Array.from({ length: 14 }, () => bad)))).toHaveLength(10)
   })
 
   it('knows a file by its path in the repository, wherever the command was given; of others it marks no line', () => {
     const at = (file: string, here: string): string | undefined => {
       const one = run(suite({ file, cases: [{ ...failedBlock, file }] }))
-      return annotations(inRepository(one, repositoryRoot({ GITHUB_WORKSPACE: '/home/runner/work/course' }), here))[0]?.replace(
-        /title=.*/,
-        '',
-      )
+      return githubAnnotations(
+        withRepositoryPaths(one, repositoryRoot({ GITHUB_WORKSPACE: '/home/runner/work/course' }), here),
+      )[0]?.replace(/title=.*/, '')
     }
     expect(at('raft.md', '/home/runner/work/course/labs')).toBe('::error file=labs/raft.md,line=22,')
     expect(at('/home/runner/work/course/labs/raft.md', '/home/runner/work/course/tools')).toBe('::error file=labs/raft.md,line=22,')
     expect(at('/usr/lib/node_modules/splitbrain/labs/smoke.md', '/home/runner/work/course')).toBe('::error ')
     expect(at('-', '/home/runner/work/course')).toBe('::error ')
-    expect(inRepository(run(bad), null)).toEqual(run(bad))
+    expect(withRepositoryPaths(run(bad), null)).toEqual(run(bad))
   })
 
   it('annotates the command that decided, not one in the background that stands before it and failed later', () => {
@@ -228,19 +227,21 @@ describe('GitHub', () => {
       { ...failed, line: 14, command: 'expect healthy', actual: 'fail expected: it is not' },
     ]
     const odd = block({ status: 'failed', why: 'expect healthy: fail expected: it is not', commands })
-    expect(annotations(run(suite({ cases: [odd] })))[0]).toContain('line=14,')
+    expect(githubAnnotations(run(suite({ cases: [odd] })))[0]).toContain('line=14,')
     expect(toJunit(run(suite({ cases: [odd] })))).toContain('command   expect healthy')
   })
 
   it('annotates a lab that reached its time limit, though all that it came to had passed', () => {
-    expect(annotations(run(suite({ cut: 'time-limit' })))).toEqual([
+    expect(githubAnnotations(run(suite({ cut: 'time-limit' })))).toEqual([
       '::error file=labs/raft.md,line=1,title=within the time limit [raft]::the lab reached its time limit%0Asplitbrain run labs/raft.md --seed 7',
     ])
   })
 
   it('the summary has a row for each suite, and stays under the size that is dropped', () => {
-    expect(stepSummary(run(suite({ title: 'a | b' })))).toContain('| a \\| b | raft | passed | 9.1s | healthy 3.0s \\| degraded 6.1s |')
-    const many = stepSummary(run(...Array.from({ length: 4000 }, () => suite({ title: 'x'.repeat(500) }))))
+    expect(githubStepSummary(run(suite({ title: 'a | b' })))).toContain(
+      '| a \\| b | raft | passed | 9.1s | healthy 3.0s \\| degraded 6.1s |',
+    )
+    const many = githubStepSummary(run(...Array.from({ length: 4000 }, () => suite({ title: 'x'.repeat(500) }))))
     expect(many.length).toBeLessThan(1_000_000)
     expect(many).toMatch(/and \d+ more/)
   })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { OperationResult } from '../../src/machine/contract.ts'
-import { type Asked, Oracle } from '../../src/sim/atomic-oracle.ts'
+import { type KvInvocation, KvOracle } from '../../src/sim/atomic-oracle.ts'
 
 const ok = (value: string | null = null): OperationResult => ({ id: 0, outcome: 'ok', value, attempts: 1 })
 const info: OperationResult = { id: 0, outcome: 'info', attempts: 1 }
@@ -8,9 +8,9 @@ const fail: OperationResult = { id: 0, outcome: 'fail', attempts: 1 }
 
 /** A tape of operations; `ask` begins one and returns how to end it. */
 function tape() {
-  const oracle = new Oracle()
-  const ask = (f: string, key: string, value: Asked['value'] = null) => {
-    const asked: Asked = { f, key, value, order: oracle.moment() }
+  const oracle = new KvOracle()
+  const ask = (f: string, key: string, value: KvInvocation['value'] = null) => {
+    const asked: KvInvocation = { f, key, value, order: oracle.nextSequence() }
     oracle.invoked(asked)
     return (result: OperationResult) => oracle.ended(asked, result)
   }

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest'
 import type { Message } from '../../src/machine/contract.ts'
 import { EventHeap } from '../../src/machine/heap.ts'
-import { seeded } from '../../src/machine/random.ts'
-import { BentClock } from '../../src/sim/clock.ts'
-import { Endpoint, type Surroundings } from '../../src/sim/endpoint.ts'
+import { seededRandom } from '../../src/machine/random.ts'
+import { SimClock } from '../../src/sim/clock.ts'
+import { SimEndpoint, type SimEnvironment } from '../../src/sim/endpoint.ts'
 import { datagramsOf, RUN, Scripted } from '../node/support.ts'
 
 const LARGE: Message & { readonly text: string } = { type: 'copy', text: 'x'.repeat(400_000) }
@@ -13,32 +13,32 @@ const LARGE: Message & { readonly text: string } = { type: 'copy', text: 'x'.rep
 function twoEndpoints() {
   const heap = new EventHeap()
   let nowUs = 0
-  const ends = new Map<string, Endpoint>()
-  const world: Surroundings = {
+  const ends = new Map<string, SimEndpoint>()
+  const world: SimEnvironment = {
     now: () => nowUs,
     at: (atUs, run) => heap.push(Math.max(atUs, nowUs), run),
     transmit: (from, to, bytes) => heap.push(nowUs + 100, () => void ends.get(to)?.deliver(from, bytes)),
     syncUs: () => 1,
     timerLateUs: () => 0,
-    turned: () => {},
-    wrote: () => {},
-    synced: () => {},
-    result: () => {},
+    afterTurn: () => {},
+    onWrite: () => {},
+    onSynced: () => {},
+    onResult: () => {},
   }
   const machines = { n1: new Scripted().answer((output) => output.send.push({ to: 'n2', message: LARGE })), n2: new Scripted() }
   for (const id of ['n1', 'n2'] as const) {
-    const clock = new BentClock(0, 1)
+    const clock = new SimClock(0, 1)
     const options = {
       id,
       runId: RUN,
       durable: false,
       clock,
-      random: seeded(id),
-      files: seeded(id),
+      random: seededRandom(id),
+      fileRandom: seededRandom(id),
       world,
       createMachine: () => machines[id],
     }
-    ends.set(id, new Endpoint(options))
+    ends.set(id, new SimEndpoint(options))
     ends.get(id)?.boot()
   }
   const run = (): void => {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { declareSituations, observeSituations, reached } from '../../src/machine/situations.ts'
 import { countSituations, coverageTable, isCovered, joinCoverage } from '../../src/sim/coverage.ts'
-import { Run } from '../../src/sim/run.ts'
+import { SimRun } from '../../src/sim/run.ts'
 import type { ScriptedFault } from '../../src/sim/scripted-fault.ts'
 import { simulate } from '../../src/sim/simulate.ts'
-import { Trace } from '../../src/sim/trace.ts'
-import { drawTrial } from '../../src/sim/trials.ts'
+import { SimTrace } from '../../src/sim/trace.ts'
+import { drawSimTest } from '../../src/sim/trials.ts'
 import { toyMode } from './toy-mode.ts'
 
 const situations = declareSituations('toy', { recordStored: 'a node stored a record', neverHappens: 'nothing reports this' })
@@ -83,8 +83,8 @@ describe('aimed faults', () => {
       play: ({ trigger, ask }) =>
         ask('c7', { f: 'get', key: 'r1', value: null }, 1_000_000, ({ outcome }) => heard.push([trigger, outcome])) ? 'asked' : null,
     }
-    const trial = Object.assign(drawTrial(mode, 3, { faults: { 'slow-disk': 1 } }), { aimedFaults: [script] })
-    new Run({ mode, bug: 'none', trial, trace: new Trace(null), recorded: null }).go()
+    const trial = Object.assign(drawSimTest(mode, 3, { faults: { 'slow-disk': 1 } }), { scriptedFaults: [script] })
+    new SimRun({ mode, bug: 'none', test: trial, trace: new SimTrace(null), recorded: null }).execute()
     expect(heard).toContainEqual(['n1', 'ok'])
   })
 })

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { decode, encode } from '../../src/machine/codec.ts'
 import { emptyOutput, type Machine, type Output, type StepInput, type Stream } from '../../src/machine/contract.ts'
-import { type Random, seeded } from '../../src/machine/random.ts'
+import { type Random, seededRandom } from '../../src/machine/random.ts'
 import type { NodeCore } from '../../src/node/core.ts'
 import { SimDisk, STREAMS } from '../../src/sim/disk.ts'
 import { makeCore } from '../node/support.ts'
@@ -67,8 +67,8 @@ class Numbers implements Machine {
 }
 
 function live(seed: number): { readonly dropped: number; readonly halfWay: number } {
-  const random = seeded(seed)
-  const disk = new SimDisk(seeded(`${seed}/disk`), seeded(`${seed}/drops`))
+  const random = seededRandom(seed)
+  const disk = new SimDisk(seededRandom(`${seed}/disk`), seededRandom(`${seed}/drops`))
   const ledgers: Ledgers = { log: new Ledger(), bulk: new Ledger() }
   let [incarnation, nowUs, halfWay] = [0, 0, 0]
   let writes: Stream[] = []
@@ -77,7 +77,7 @@ function live(seed: number): { readonly dropped: number; readonly halfWay: numbe
   const boot = (): NodeCore => {
     const born = makeCore('n1', new Numbers(ledgers, random), { incarnation: ++incarnation, segmentBytes: 300 })
     const { keep, marks } = born.recover(disk.read(), false)
-    disk.recovered(keep, marks)
+    disk.finishRecovery(keep, marks)
     ;[writes, drops, nowUs] = [[], [], 0]
     return born
   }

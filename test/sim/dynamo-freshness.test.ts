@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { readOptions } from '../../src/modes/dynamo/settings.ts'
-import { Freshness } from '../../src/sim/dynamo-freshness.ts'
-import { Graph } from '../../src/sim/dynamo-graph.ts'
+import { parseDynamoOptions } from '../../src/modes/dynamo/settings.ts'
+import { StrictReadChecker } from '../../src/sim/dynamo-freshness.ts'
+import { CausalityGraph } from '../../src/sim/dynamo-graph.ts'
 
 const KEY = 'k'
 const STRICT = { quorum: 'strict' }
@@ -12,15 +12,15 @@ function store(
   put: Readonly<Record<string, string>> = {},
   pardoned: readonly string[] = [],
 ) {
-  const graph = new Graph()
-  const pardons = { isExcused: () => false, wasReaped: () => false, wasHomeless: (op: string) => pardoned.includes(op) }
-  const fresh = new Freshness(readOptions(settings), graph, pardons)
+  const graph = new CausalityGraph()
+  const pardons = { isExcused: () => false, wasPurged: () => false, wasLostByReplicas: (op: string) => pardoned.includes(op) }
+  const fresh = new StrictReadChecker(parseDynamoOptions(settings), graph, pardons)
   for (const [op, over] of [['c1.1', []] as const, ['c1.2', ['c1.1']] as const]) {
     graph.add({ op, key: KEY, value: op, outcome: 'ok', over })
-    fresh.acknowledged(op, { f: 'put', key: KEY, value: op, options: put })
+    fresh.recordWrite(op, { f: 'put', key: KEY, value: op, options: put })
   }
-  const get = (seen: readonly string[], options: Readonly<Record<string, string>> = {}, before = fresh.before(KEY)): void =>
-    fresh.read({ f: 'get', key: KEY, value: null, options }, before, seen)
+  const get = (seen: readonly string[], options: Readonly<Record<string, string>> = {}, before = fresh.countAcknowledged(KEY)): void =>
+    fresh.checkRead({ f: 'get', key: KEY, value: null, options }, before, seen)
   return { fresh, get }
 }
 
@@ -30,7 +30,7 @@ describe('strict reads are fresh', () => {
     expect(() => get(['c1.2'])).not.toThrow()
     expect(() => get(['c1.1'])).toThrow(/R=2 showed c1.1: it missed c1.2, acknowledged before with W=2/)
     expect(() => get([])).toThrow(/showed nothing/)
-    expect(fresh.judged).toBe(3)
+    expect(fresh.checkedReads).toBe(3)
   })
 
   test('what was acknowledged while it was under way need not be', () => {

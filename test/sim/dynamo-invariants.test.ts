@@ -1,20 +1,20 @@
 /** Every Dynamo invariant bites: one hand-made history each, in which exactly that promise is broken. */
 import { describe, expect, test } from 'vitest'
 import { emptyOutput, type Input, type MachineEvent, type Message, type Send, type Stream } from '../../src/machine/contract.ts'
-import type { StoredRecord } from '../../src/modes/dynamo/house.ts'
-import { encodeRecord } from '../../src/modes/dynamo/records.ts'
-import { showHistory } from '../../src/modes/dynamo/ring/history.ts'
-import { readOptions } from '../../src/modes/dynamo/settings.ts'
-import type { Copy } from '../../src/modes/dynamo/versions.ts'
-import { Graph } from '../../src/sim/dynamo-graph.ts'
-import { DynamoMonitor } from '../../src/sim/dynamo-invariants.ts'
+import type { DynamoRecord } from '../../src/modes/dynamo/house.ts'
+import { encodeDynamoRecord } from '../../src/modes/dynamo/records.ts'
+import { formatMembershipHistory } from '../../src/modes/dynamo/ring/history.ts'
+import { parseDynamoOptions } from '../../src/modes/dynamo/settings.ts'
+import type { KeyCopy } from '../../src/modes/dynamo/versions.ts'
+import { CausalityGraph } from '../../src/sim/dynamo-graph.ts'
+import { DynamoInvariantChecker } from '../../src/sim/dynamo-invariants.ts'
 
 const KEY = 'k'
 const NODES = ['n1', 'n2', 'n3']
 const FOUNDERS = NODES.map((node) => ({ kind: 'join', node, at: 0, by: node }) as const)
 
 /** `copyOf('c1.1 n1:1', 'c2.1 n2:1')`, having seen these events and those named in `seen`. */
-function copyOf(versions: readonly string[], seen: Readonly<Record<string, number>> = {}): Copy {
+function copyOf(versions: readonly string[], seen: Readonly<Record<string, number>> = {}): KeyCopy {
   const clock: Record<string, number> = { ...seen }
   const made = versions.map((text) => {
     const [op = '', event = ''] = text.split(' ')
@@ -25,16 +25,16 @@ function copyOf(versions: readonly string[], seen: Readonly<Record<string, numbe
   return { seen: { clock, dots: [] }, versions: made }
 }
 
-const tombstone = (copy: Copy): Copy => ({ ...copy, versions: copy.versions.map((version) => ({ ...version, value: null })) })
-const record = (copy: Copy): StoredRecord => ({ kind: 'copy', key: KEY, copy })
-const hint = (home: string, copy: Copy): StoredRecord => ({ kind: 'hint', home, key: KEY, copy, sinceMs: 0 })
+const tombstone = (copy: KeyCopy): KeyCopy => ({ ...copy, versions: copy.versions.map((version) => ({ ...version, value: null })) })
+const record = (copy: KeyCopy): DynamoRecord => ({ kind: 'copy', key: KEY, copy })
+const hint = (home: string, copy: KeyCopy): DynamoRecord => ({ kind: 'hint', home, key: KEY, copy, sinceMs: 0 })
 
 /** Three nodes under the monitor; what they write is synced at once unless said otherwise. */
 function cluster(settings: Readonly<Record<string, string>> = {}, spares: readonly string[] = []) {
-  const graph = new Graph()
-  const monitor = new DynamoMonitor({ nodes: NODES, spares, keys: [KEY] }, readOptions({ w: '1', ...settings }), graph)
+  const graph = new CausalityGraph()
+  const monitor = new DynamoInvariantChecker({ nodes: NODES, spares, keys: [KEY] }, parseDynamoOptions({ w: '1', ...settings }), graph)
   const hints = new Map<string, Readonly<Record<string, number>>>()
-  monitor.attach((node) => ({ mapDigest: 'm', history: showHistory(FOUNDERS), hints: hints.get(node) ?? {} }))
+  monitor.attach((node) => ({ mapDigest: 'm', history: formatMembershipHistory(FOUNDERS), hints: hints.get(node) ?? {} }))
   const written = new Map<string, number>()
   let nowUs = 0
   /** The node takes a turn every half second. */
@@ -51,7 +51,7 @@ function cluster(settings: Readonly<Record<string, string>> = {}, spares: readon
   const step = (
     node: string,
     inputs: readonly Input[],
-    records: readonly StoredRecord[] = [],
+    records: readonly DynamoRecord[] = [],
     events: readonly MachineEvent[] = [],
     send: readonly Send[] = [],
   ): void => {
@@ -60,32 +60,32 @@ function cluster(settings: Readonly<Record<string, string>> = {}, spares: readon
     nowUs += 1000
     for (const one of records) {
       const stream: Stream = one.kind.startsWith('hint') ? 'bulk' : 'log'
-      output.store.push({ stream, bytes: encodeRecord(one) })
+      output.store.push({ stream, bytes: encodeDynamoRecord(one) })
       written.set(`${node} ${stream}`, (written.get(`${node} ${stream}`) ?? 0) + 1)
     }
     output.events.push(...events)
-    monitor.stepped({ node, input: { nowUs, wallMs: 0, inputs }, output, status: null })
+    monitor.onStep({ node, input: { nowUs, wallMs: 0, inputs }, output, status: null })
   }
-  const start = (node: string, log: readonly StoredRecord[] = [], bulk: readonly StoredRecord[] = [], lostDisk = false): void => {
-    const input: Input = { kind: 'start', log: log.map(encodeRecord), bulk: bulk.map(encodeRecord), lostDisk, incarnation: 1 }
+  const start = (node: string, log: readonly DynamoRecord[] = [], bulk: readonly DynamoRecord[] = [], lostDisk = false): void => {
+    const input: Input = { kind: 'start', log: log.map(encodeDynamoRecord), bulk: bulk.map(encodeDynamoRecord), lostDisk, incarnation: 1 }
     written.set(`${node} log`, log.length)
     written.set(`${node} bulk`, bulk.length)
     step(node, [input])
   }
-  const write = (node: string, ...records: readonly StoredRecord[]): void => step(node, [], records)
-  const store = (node: string, ...records: readonly StoredRecord[]): void => {
+  const write = (node: string, ...records: readonly DynamoRecord[]): void => step(node, [], records)
+  const store = (node: string, ...records: readonly DynamoRecord[]): void => {
     write(node, ...records)
-    for (const stream of ['log', 'bulk'] as const) monitor.durable(node, stream, written.get(`${node} ${stream}`) ?? 0)
+    for (const stream of ['log', 'bulk'] as const) monitor.onDurable(node, stream, written.get(`${node} ${stream}`) ?? 0)
   }
   const compact = (node: string, upTo: number, stream: Stream = 'log'): void => {
     const output = emptyOutput()
     output.compact.push({ stream, upTo })
-    monitor.stepped({ node, input: { nowUs, wallMs: 0, inputs: [] }, output, status: null })
+    monitor.onStep({ node, input: { nowUs, wallMs: 0, inputs: [] }, output, status: null })
   }
   const answer = (op: string, over: readonly string[] = [], outcome: 'ok' | 'info' | 'fail' = 'ok', needed = 1): void => {
     const made = { op, key: KEY, value: `value of ${op}`, outcome, over }
     graph.add(made)
-    monitor.answered(made, { needed, era: monitor.era })
+    monitor.recordResult(made, { needed, era: monitor.era })
   }
   const down = (node: string, peer: string): void => step(node, [], [], [{ type: 'peer-down', peer }])
   for (const node of NODES) start(node)
@@ -161,7 +161,7 @@ describe('no acknowledged write lost', () => {
       store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
       answer('c1.1')
       if (had) store('n3', record(copyOf(['c1.1 n1:1'])))
-      monitor.wiped('n3')
+      monitor.onWipe('n3')
       live('n2', seconds)
       return () => store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })
     }
@@ -198,7 +198,7 @@ describe('no acknowledged write lost', () => {
     store('n1', record(copyOf(['c1.1 n1:1'])))
     answer('c1.1')
     expect(monitor.isExcused('c1.1')).toBe(false)
-    monitor.wiped('n1')
+    monitor.onWipe('n1')
     expect(monitor.isExcused('c1.1')).toBe(true)
   })
 
@@ -207,7 +207,7 @@ describe('no acknowledged write lost', () => {
     store('n1', record(copyOf(['c1.1 n1:1'])))
     answer('c1.1')
     store('n1', record(copyOf(['c2.1 n1:2'])))
-    monitor.wiped('n1')
+    monitor.onWipe('n1')
     expect(monitor.isExcused('c1.1')).toBe(true)
   })
 
@@ -215,7 +215,7 @@ describe('no acknowledged write lost', () => {
     const { monitor, store, answer } = cluster()
     for (const node of ['n1', 'n2']) store(node, record(copyOf(['c1.1 n1:1'])))
     answer('c1.1')
-    monitor.wiped('n1')
+    monitor.onWipe('n1')
     expect(monitor.isExcused('c1.1')).toBe(false)
   })
 
@@ -227,7 +227,7 @@ describe('no acknowledged write lost', () => {
         continue
       }
       answer('c1.1')
-      monitor.crashed('n1')
+      monitor.onCrash('n1')
       expect(monitor.isExcused('c1.1')).toBe(true)
     }
   })
@@ -249,8 +249,8 @@ describe('disks', () => {
 
   test('whatever is needed may not go with what is old', () => {
     const copy = copyOf(['c1.1 n1:1'])
-    const made = (op: string): StoredRecord => ({ kind: 'made', writes: [[KEY, [[op, 'n1', 1, 0, {}]]]] })
-    const needed: readonly (readonly [StoredRecord, StoredRecord, RegExp])[] = [
+    const made = (op: string): DynamoRecord => ({ kind: 'made', writes: [[KEY, [[op, 'n1', 1, 0, {}]]]] })
+    const needed: readonly (readonly [DynamoRecord, DynamoRecord, RegExp])[] = [
       [record(copy), record(copy), /the copy of k/],
       [{ kind: 'drop', key: KEY, reaped: copy }, { kind: 'reaped', key: KEY, copy }, /the delete of k that was reaped/],
       [{ kind: 'map', history: [], arriving: [] }, { kind: 'map', history: [], arriving: [] }, /the map/],
@@ -298,7 +298,7 @@ describe('disks', () => {
       store('n2', { kind: 'map', history, arriving: [] }, record(copyOf(['c1.1 n2:1'])))
       if (had) store('n1', record(copyOf(['c1.1 n2:1'])))
       answer('c1.1')
-      monitor.wiped('n1')
+      monitor.onWipe('n1')
       const drop = (): void => store('n2', { kind: 'drop', key: KEY, reaped: null })
       if (had) expect(drop).not.toThrow()
       else expect(drop).toThrow(/c1.1 of k is on no disk any more/)
@@ -315,7 +315,7 @@ describe('disks', () => {
       made.store('n2', { kind: 'map', history, arriving: [] }, record(copyOf(['c1.1 n2:1'])))
       made.store('n1', record(copyOf(['c1.1 n2:1'])))
       made.answer('c1.1')
-      made.monitor.wiped('n1')
+      made.monitor.onWipe('n1')
       wait(made)
       return () => made.store('n2', { kind: 'drop', key: KEY, reaped: null })
     }
@@ -329,7 +329,7 @@ describe('disks', () => {
     store('n1', record(tombstone(copyOf(['c1.1 n1:1']))))
     answer('c1.1')
     store('n1', { kind: 'drop', key: KEY, reaped: null })
-    expect(monitor.wasReaped('c1.1')).toBe(true)
+    expect(monitor.wasPurged('c1.1')).toBe(true)
   })
 })
 
@@ -354,8 +354,8 @@ describe('siblings and hints', () => {
     down('n1', 'n3')
     store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
     answer('c1.1')
-    const ask = (id: string, copy: Copy | null, ...records: readonly StoredRecord[]): void => {
-      monitor.leaving('n1', 'n2', { type: 'read', key: KEY, id })
+    const ask = (id: string, copy: KeyCopy | null, ...records: readonly DynamoRecord[]): void => {
+      monitor.onSend('n1', 'n2', { type: 'read', key: KEY, id })
       step('n2', [], records, [], [{ to: 'n1', message: { type: 'copy', copy, arriving: null, re: id } as Message }])
     }
     expect(() => ask('q1', copyOf(['c1.1 n1:1']))).not.toThrow()
@@ -368,7 +368,7 @@ describe('siblings and hints', () => {
   test('a home that answered late may have been given up before: then a hint for it is no fault', () => {
     for (const [waitedMs, late] of [[60, true] as const, [5, false] as const]) {
       const { monitor, step, store } = cluster()
-      monitor.leaving('n1', 'n3', { type: 'replicate', key: KEY, id: 'q1' })
+      monitor.onSend('n1', 'n3', { type: 'replicate', key: KEY, id: 'q1' })
       for (let ms = 0; ms < waitedMs; ms++) step('n1', [])
       step('n1', [{ kind: 'message', from: 'n3', message: { type: 'replicated', re: 'q1' } }])
       const keeps = (): void => store('n2', hint('n3', copyOf(['c1.1 n1:1'])))

@@ -1,14 +1,14 @@
 /** The oracle of a store with versions: each way in which a last read can be wrong, by its name. */
 import { describe, expect, test } from 'vitest'
-import { Graph } from '../../src/sim/dynamo-graph.ts'
-import { judgeFinal, noPhantom, type Pardons } from '../../src/sim/dynamo-oracle.ts'
+import { CausalityGraph } from '../../src/sim/dynamo-graph.ts'
+import { type AllowedAnomalies, checkFinalRead, checkNoPhantom } from '../../src/sim/dynamo-oracle.ts'
 
-const NONE: Pardons = { isExcused: () => false, wasReaped: () => false, hasTwins: () => false }
+const NONE: AllowedAnomalies = { isExcused: () => false, wasPurged: () => false, hasDuplicates: () => false }
 const STRICT = { losesNothing: true, noFalseSiblings: true }
 
 /** `c2.1 over c1.1`, a `-` before it deletes, a `?` before it was never answered. */
-function graphOf(...writes: readonly string[]): Graph {
-  const graph = new Graph()
+function graphOf(...writes: readonly string[]): CausalityGraph {
+  const graph = new CausalityGraph()
   for (const text of writes) {
     const [name = '', under = ''] = text.split(' over ')
     const op = name.replace(/^[-?]+/, '')
@@ -28,18 +28,18 @@ describe('the graph', () => {
     const graph = graphOf('c3.1 over c2.1')
     expect(graph.coverage(['c3.1'], 'c1.1')).toBe('unknown')
     graph.add({ op: 'c2.1', key: 'k', value: 'x', outcome: 'info', over: ['c1.1'] })
-    expect(graph.replaced('c1.1', 'c3.1')).toBe(true)
+    expect(graph.isSupersededBy('c1.1', 'c3.1')).toBe(true)
     expect(graph.coverage(['c2.1'], 'c3.1')).toBe('unknown')
     graph.add({ op: 'c1.1', key: 'k', value: 'x', outcome: 'ok', over: [] })
     expect(graph.coverage(['c2.1'], 'c3.1')).toBe('uncovered')
   })
 
   test('a write does not replace itself', () => {
-    expect(graphOf('c1.1').replaced('c1.1', 'c1.1')).toBe(false)
+    expect(graphOf('c1.1').isSupersededBy('c1.1', 'c1.1')).toBe(false)
   })
 
   test('its frontier is what no acknowledged write replaced', () => {
-    const ops = (graph: Graph) => graph.frontier('k').map(({ op }) => op)
+    const ops = (graph: CausalityGraph) => graph.frontier('k').map(({ op }) => op)
     expect(ops(graphOf('c1.1', 'c2.1', 'c3.1 over c1.1'))).toEqual(['c2.1', 'c3.1'])
     expect(ops(graphOf('c1.1', '?c2.1 over c1.1'))).toEqual(['c1.1'])
     expect(ops(graphOf('c3.1 over c2.1', 'c1.1', '?c2.1 over c1.1'))).toEqual(['c3.1'])
@@ -47,8 +47,8 @@ describe('the graph', () => {
 })
 
 describe('the last read', () => {
-  const judge = (graph: Graph, seen: readonly string[], pardons: Partial<Pardons> = {}, strictness = STRICT) => {
-    judgeFinal(graph, 'k', seen, { ...NONE, ...pardons }, strictness)
+  const judge = (graph: CausalityGraph, seen: readonly string[], pardons: Partial<AllowedAnomalies> = {}, strictness = STRICT) => {
+    checkFinalRead(graph, 'k', seen, { ...NONE, ...pardons }, strictness)
   }
 
   test('shows exactly what nothing replaced', () => {
@@ -71,12 +71,12 @@ describe('the last read', () => {
   test('false sibling: replaced, and there', () => {
     const graph = graphOf('c1.1', 'c2.1 over c1.1')
     expect(() => judge(graph, ['c1.1', 'c2.1'])).toThrow(/c2.1 replaced c1.1/)
-    expect(() => judge(graph, ['c1.1', 'c2.1'], { hasTwins: (op) => op === 'c1.1' })).not.toThrow()
+    expect(() => judge(graph, ['c1.1', 'c2.1'], { hasDuplicates: (op) => op === 'c1.1' })).not.toThrow()
   })
 
   test('resurrected: deleted, and there (T3)', () => {
     const graph = graphOf('c1.1', '-c2.1 over c1.1')
-    const reaped = { wasReaped: (op: string) => op === 'c1.1' || op === 'c2.1' }
+    const reaped = { wasPurged: (op: string) => op === 'c1.1' || op === 'c2.1' }
     expect(() => judge(graph, [], reaped)).not.toThrow()
     expect(() => judge(graph, ['c1.1'], reaped)).toThrow(/c2.1 deleted c1.1/)
     expect(() => judge(graph, ['c1.1'], { isExcused: (op) => op === 'c2.1' })).not.toThrow()
@@ -86,9 +86,9 @@ describe('the last read', () => {
     const graph = graphOf('c1.1')
     expect(() => judge(graph, ['c1.1', 'c9.9'])).toThrow(/c9.9, which nobody wrote/)
     graph.add({ op: 'c1.2', key: 'k', value: 'v', outcome: 'fail', over: [] })
-    expect(() => noPhantom(graph, 'k', ['c1.2'], ['v'])).toThrow(/refused for certain/)
-    expect(() => noPhantom(graph, 'j', ['c1.1'], ['value of c1.1'])).toThrow(/which wrote k/)
-    expect(() => noPhantom(graph, 'k', ['c1.1'], ['something else'])).toThrow(/not what it wrote/)
-    expect(() => noPhantom(graph, 'k', ['c1.1'], null)).not.toThrow()
+    expect(() => checkNoPhantom(graph, 'k', ['c1.2'], ['v'])).toThrow(/refused for certain/)
+    expect(() => checkNoPhantom(graph, 'j', ['c1.1'], ['value of c1.1'])).toThrow(/which wrote k/)
+    expect(() => checkNoPhantom(graph, 'k', ['c1.1'], ['something else'])).toThrow(/not what it wrote/)
+    expect(() => checkNoPhantom(graph, 'k', ['c1.1'], null)).not.toThrow()
   })
 })

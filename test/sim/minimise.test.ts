@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest'
 import { dynamo } from '../../src/modes/dynamo/dynamo.ts'
 import { raft } from '../../src/modes/raft/raft.ts'
-import { minimise } from '../../src/sim/minimise.ts'
-import type { Recording } from '../../src/sim/recording.ts'
+import { shrinkSeed } from '../../src/sim/minimise.ts'
+import type { SimRecording } from '../../src/sim/recording.ts'
 import { type SimResult, simulate } from '../../src/sim/simulate.ts'
 
 const bug = 'commit-minority'
 
-function firstCaught(onRecording: (recording: Recording) => void): SimResult {
+function firstCaught(onRecording: (recording: SimRecording) => void): SimResult {
   for (let seed = 1; seed < 60; seed++) {
     const result = simulate({ mode: raft, seed, bug, onRecording })
     if (result.verdict === 'invalid') return result
@@ -17,12 +17,12 @@ function firstCaught(onRecording: (recording: Recording) => void): SimResult {
 }
 
 describe('a run that broke a rule', () => {
-  const recordings: Recording[] = []
+  const recordings: SimRecording[] = []
   const found = firstCaught((recording) => recordings.push(recording))
   const recorded = recordings.at(-1)
 
   test('breaks it again in the same millisecond when its faults and questions are repeated, and not drawn', () => {
-    expect(recorded?.asks.length).toBeGreaterThan(0)
+    expect(recorded?.requests.length).toBeGreaterThan(0)
     const again = simulate({ mode: raft, seed: found.seed, bug, ...(recorded && { recorded }) })
     const brokenBy = ({ violation }: SimResult): unknown => [violation?.invariant, violation?.why]
     expect(brokenBy(again)).toEqual(brokenBy(found))
@@ -31,7 +31,7 @@ describe('a run that broke a rule', () => {
   })
 
   test('is made smaller, breaks the same rule still, and is no trouble for the honest store', () => {
-    const small = minimise({ mode: raft, seed: found.seed, bug, mostRuns: 60 })
+    const small = shrinkSeed({ mode: raft, seed: found.seed, bug, maxRuns: 60 })
     expect(small?.result.violation?.invariant).toBe(found.violation?.invariant)
     expect((small?.after.faults ?? 0) + (small?.after.asks ?? 0)).toBeLessThan((small?.before.faults ?? 0) + (small?.before.asks ?? 0))
     const honest = simulate({ mode: raft, seed: found.seed, ...(small && { recorded: small.recorded, changes: small.changes }) })
@@ -39,27 +39,27 @@ describe('a run that broke a rule', () => {
   })
 
   test('is all there is to make small', () => {
-    expect(minimise({ mode: raft, seed: 3 })).toBeNull()
+    expect(shrinkSeed({ mode: raft, seed: 3 })).toBeNull()
   })
 })
 
 test('every setting that is said to be as usual is so in what is left', () => {
-  const small = minimise({ mode: raft, seed: firstCaught(() => {}).seed, bug })
-  const said = small?.calmed.filter((words) => words.includes('=')) ?? []
+  const small = shrinkSeed({ mode: raft, seed: firstCaught(() => {}).seed, bug })
+  const said = small?.simplifications.filter((words) => words.includes('=')) ?? []
   expect(said.length).toBeGreaterThan(1)
   expect(Object.entries(small?.changes.settings ?? {}).map((setting) => setting.join('='))).toEqual(expect.arrayContaining(said))
 })
 
 test('faults that went on until enough was done are all done again before peace', () => {
   // In one second no seed does enough.
-  const changes = { chaosUs: 1_000_000 }
-  const recordings: Recording[] = []
-  const onRecording = (recording: Recording): number => recordings.push(recording)
+  const changes = { faultPhaseUs: 1_000_000 }
+  const recordings: SimRecording[] = []
+  const onRecording = (recording: SimRecording): number => recordings.push(recording)
   const first = simulate({ mode: dynamo, seed: 12, changes, onRecording })
   const [recorded] = recordings
   if (recorded === undefined) throw new Error('no recording')
   expect(first.verdict).toBe('valid')
-  expect(recorded.peaceUs).toBeGreaterThan(2 * changes.chaosUs)
+  expect(recorded.recoveryAtUs).toBeGreaterThan(2 * changes.faultPhaseUs)
   expect(simulate({ mode: dynamo, seed: 12, changes, recorded, onRecording }).verdict).toBe('valid')
-  expect(recordings[1]?.peaceUs).toBe(recorded.peaceUs)
+  expect(recordings[1]?.recoveryAtUs).toBe(recorded.recoveryAtUs)
 })

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest'
 import { EventHeap } from '../../src/machine/heap.ts'
-import { seeded } from '../../src/machine/random.ts'
-import { BentClock } from '../../src/sim/clock.ts'
+import { seededRandom } from '../../src/machine/random.ts'
+import { SimClock } from '../../src/sim/clock.ts'
 import { SimDisk } from '../../src/sim/disk.ts'
-import { CALM, SimNetwork } from '../../src/sim/network.ts'
+import { FAULT_FREE_NETWORK, SimNetwork } from '../../src/sim/network.ts'
 import { ImpureCall, withPureGlobals } from '../../src/sim/purity.ts'
 
 describe('the event heap', () => {
   test('runs in order of time, and at a tie in order of scheduling', () => {
     const heap = new EventHeap()
-    const random = seeded('heap')
+    const random = seededRandom('heap')
     const times = Array.from({ length: 500 }, () => random.between(0, 40))
     const ran: [number, number][] = []
     for (const [order, at] of times.entries()) heap.push(at, () => ran.push([at, order]))
@@ -22,7 +22,7 @@ describe('the event heap', () => {
 
 describe('a bent clock', () => {
   test('never goes back, whatever the drift, and a deadline comes when the clock shows it', () => {
-    const clock = new BentClock(12_345, 1)
+    const clock = new SimClock(12_345, 1)
     let before = clock.localUs(0)
     for (const [at, rate] of [
       [1000, 1.25],
@@ -46,7 +46,7 @@ describe('the network', () => {
   const bytes = Uint8Array.of(1, 2, 3)
 
   test('a link cut by two faults opens only when both are over', () => {
-    const network = new SimNetwork(seeded(1), CALM)
+    const network = new SimNetwork(seededRandom(1), FAULT_FREE_NETWORK)
     network.cut('n1', 'n2')
     network.cut('n1', 'n2')
     network.join('n1', 'n2')
@@ -57,7 +57,7 @@ describe('the network', () => {
   })
 
   test('a held link keeps its datagrams until release', () => {
-    const network = new SimNetwork(seeded(1), CALM)
+    const network = new SimNetwork(seededRandom(1), FAULT_FREE_NETWORK)
     network.hold('n1', 'n2')
     expect(network.send(0, 'n1', 'n2', bytes)).toEqual([])
     expect(network.release()).toEqual([{ from: 'n1', to: 'n2', bytes }])
@@ -65,7 +65,7 @@ describe('the network', () => {
   })
 
   test('jitter reorders, loss loses, duplication doubles', () => {
-    const network = new SimNetwork(seeded(1), { ...CALM, loss: 0.2, duplicate: 0.2, jitterUs: 10_000 })
+    const network = new SimNetwork(seededRandom(1), { ...FAULT_FREE_NETWORK, loss: 0.2, duplicate: 0.2, jitterUs: 10_000 })
     const arrivals = Array.from({ length: 1000 }, (_, i) => network.send(i * 100, 'n1', 'n2', bytes))
     const lost = arrivals.filter((copies) => copies.length === 0).length
     const doubled = arrivals.filter((copies) => copies.length === 2).length
@@ -90,7 +90,7 @@ describe('a disk', () => {
   test('a power cut keeps all that was synced, and of the rest sometimes nothing, sometimes all, sometimes a torn part', () => {
     const kept = new Set<string>()
     for (let seed = 0; seed < 200; seed++) {
-      const disk = new SimDisk(seeded(seed), seeded('drops'))
+      const disk = new SimDisk(seededRandom(seed), seededRandom('drops'))
       disk.begin(write(0, 100))
       disk.complete('log')
       disk.begin(write(100, 50))
@@ -103,7 +103,7 @@ describe('a disk', () => {
   })
 
   test('a kill keeps the page cache: what was written stays, only the write under way is in doubt', () => {
-    const disk = new SimDisk(seeded(3), seeded('drops'))
+    const disk = new SimDisk(seededRandom(3), seededRandom('drops'))
     disk.begin(write(0, 100))
     disk.complete('log')
     disk.kill()
@@ -112,11 +112,11 @@ describe('a disk', () => {
   })
 
   test('recovery may not drop what was synced', () => {
-    const disk = new SimDisk(seeded(3), seeded('drops'))
+    const disk = new SimDisk(seededRandom(3), seededRandom('drops'))
     disk.begin(write(0, 100))
     disk.complete('log')
     disk.kill()
-    expect(() => disk.recovered({ log: 99, bulk: 0 }, { log: Uint8Array.of(99), bulk: Uint8Array.of(0) })).toThrow(/synced/)
+    expect(() => disk.finishRecovery({ log: 99, bulk: 0 }, { log: Uint8Array.of(99), bulk: Uint8Array.of(0) })).toThrow(/synced/)
   })
 })
 

@@ -1,10 +1,10 @@
 /** Every Raft invariant bites: one hand-made history each, in which exactly that promise is broken. */
 import { describe, expect, test } from 'vitest'
 import { emptyOutput, type Input } from '../../src/machine/contract.ts'
-import { encodeEntry, encodeHard } from '../../src/modes/raft/entry.ts'
+import { encodeEntry, encodeHardState } from '../../src/modes/raft/entry.ts'
 import type { RaftStatus } from '../../src/modes/raft/inspect.ts'
 import { Membership } from '../../src/modes/raft/membership.ts'
-import { RaftMonitor } from '../../src/sim/raft-invariants.ts'
+import { RaftInvariantChecker } from '../../src/sim/raft-invariants.ts'
 
 const BLANK: RaftStatus = {
   role: 'follower',
@@ -40,26 +40,26 @@ const BLANK: RaftStatus = {
   life: 1,
   dropped: {},
 }
-const hard = (term: number, vote: string | null): Uint8Array => encodeHard(term, vote)
+const hard = (term: number, vote: string | null): Uint8Array => encodeHardState(term, vote)
 /** An entry that differs from others of its index and term by who opened a session. */
 const entry = (index: number, term: number, client = 'c1'): Uint8Array => encodeEntry(index, term, { kind: 'open', client }).bytes
 
 /** Three nodes under the monitor; each holds what it was told to store, synced at once unless said otherwise. */
 function cluster() {
-  const monitor = new RaftMonitor(['n1', 'n2', 'n3'])
+  const monitor = new RaftInvariantChecker(['n1', 'n2', 'n3'])
   const positions = new Map<string, number>()
   const start = (node: string, log: readonly Uint8Array[] = [], incarnation = 1, status: Partial<RaftStatus> = {}): void => {
     const input: Input = { kind: 'start', log, bulk: [], lostDisk: false, incarnation }
     positions.set(node, log.length)
-    monitor.stepped({ node, input: { nowUs: 0, wallMs: 0, inputs: [input] }, output: emptyOutput(), status: { ...BLANK, ...status } })
+    monitor.onStep({ node, input: { nowUs: 0, wallMs: 0, inputs: [input] }, output: emptyOutput(), status: { ...BLANK, ...status } })
   }
   const store = (node: string, records: readonly Uint8Array[], status: Partial<RaftStatus>): void => {
     const output = emptyOutput()
     for (const bytes of records) output.store.push({ stream: 'log', bytes })
     positions.set(node, (positions.get(node) ?? 0) + records.length)
-    monitor.stepped({ node, input: { nowUs: 0, wallMs: 0, inputs: [] }, output, status: { ...BLANK, ...status } })
+    monitor.onStep({ node, input: { nowUs: 0, wallMs: 0, inputs: [] }, output, status: { ...BLANK, ...status } })
   }
-  const sync = (node: string): void => monitor.durable(node, 'log', positions.get(node) ?? 0)
+  const sync = (node: string): void => monitor.onDurable(node, 'log', positions.get(node) ?? 0)
   const step = (node: string, records: readonly Uint8Array[], status: Partial<RaftStatus>): void => {
     store(node, records, status)
     sync(node)
@@ -89,7 +89,7 @@ describe('what nodes may become', () => {
   test('election safety: a restarted leader does not lead its old term again', () => {
     const { monitor, step, start } = cluster()
     step('n1', [hard(1, 'n1')], { term: 1, vote: 'n1', role: 'leader' })
-    monitor.crashed('n1')
+    monitor.onCrash('n1')
     start('n1', [hard(1, 'n1')], 2, { term: 1, vote: 'n1' })
     expect(() => step('n1', [], { term: 1, vote: 'n1', role: 'leader' })).toThrow(/two leaders: n1, life 1 and n1, life 2/)
   })
@@ -231,9 +231,9 @@ describe('what may leave, and when', () => {
   test('a vote before it is synced, and not after', () => {
     const { monitor, store, sync } = cluster()
     store('n2', [hard(1, 'n1')], { term: 1, vote: 'n1' })
-    expect(() => monitor.leaving('n2', 'n1', grant)).toThrow(/its vote for n1 in term 1 before its disk had it/)
+    expect(() => monitor.onSend('n2', 'n1', grant)).toThrow(/its vote for n1 in term 1 before its disk had it/)
     sync('n2')
-    expect(() => monitor.leaving('n2', 'n1', grant)).not.toThrow()
+    expect(() => monitor.onSend('n2', 'n1', grant)).not.toThrow()
   })
 
   test('an acknowledgement before the entry is synced, and not after', () => {
@@ -242,19 +242,19 @@ describe('what may leave, and when', () => {
     sync('n2')
     step('n1', [hard(1, 'n1'), entry(1, 1)], { term: 1, vote: 'n1', role: 'leader', last: 1 })
     store('n2', [entry(1, 1)], { term: 1, vote: 'n1', last: 1 })
-    expect(() => monitor.leaving('n2', 'n1', have)).toThrow(/entry 1, which it says it has, before/)
+    expect(() => monitor.onSend('n2', 'n1', have)).toThrow(/entry 1, which it says it has, before/)
     sync('n2')
-    expect(() => monitor.leaving('n2', 'n1', have)).not.toThrow()
+    expect(() => monitor.onSend('n2', 'n1', have)).not.toThrow()
   })
 
   test('an acknowledgement of entries that the leader of the term does not have: as long is not the same (§5.3)', () => {
     const { monitor, step } = cluster()
     step('n1', [hard(2, 'n1'), entry(1, 2), entry(2, 2)], { term: 2, vote: 'n1', role: 'leader', last: 2 })
     step('n2', [hard(1, null), entry(1, 1), hard(2, 'n1')], { term: 2, vote: 'n1', last: 1 })
-    expect(() => monitor.leaving('n2', 'n1', { ...have, term: 2 })).toThrow(/its log matches up to 1, but the leader's differs/)
-    expect(() => monitor.leaving('n2', 'n1', { ...have, term: 2, index: 0 })).not.toThrow()
+    expect(() => monitor.onSend('n2', 'n1', { ...have, term: 2 })).toThrow(/its log matches up to 1, but the leader's differs/)
+    expect(() => monitor.onSend('n2', 'n1', { ...have, term: 2, index: 0 })).not.toThrow()
     step('n2', [entry(1, 2), entry(2, 2)], { term: 2, vote: 'n1', last: 2 })
-    expect(() => monitor.leaving('n2', 'n1', { ...have, term: 2, index: 2 })).not.toThrow()
+    expect(() => monitor.onSend('n2', 'n1', { ...have, term: 2, index: 2 })).not.toThrow()
   })
 
   test('what a crash took is not synced', () => {
@@ -262,18 +262,18 @@ describe('what may leave, and when', () => {
     store('n2', [hard(1, 'n1')], { term: 1, vote: 'n1' })
     sync('n2')
     store('n2', [entry(1, 1)], { term: 1, vote: 'n1', last: 1 })
-    monitor.crashed('n2')
+    monitor.onCrash('n2')
     start('n2', [hard(1, 'n1')], 2, { term: 1, vote: 'n1' })
-    expect(() => monitor.leaving('n2', 'n1', have)).toThrow(/before its disk had it/)
+    expect(() => monitor.onSend('n2', 'n1', have)).toThrow(/before its disk had it/)
   })
 
   test('a candidacy before its own vote is synced (§5.2)', () => {
     const { monitor, store, sync } = cluster()
     const ask = { type: 'vote', term: 1, lastIndex: 0, lastTerm: 0 }
     store('n2', [hard(1, 'n2')], { term: 1, vote: 'n2', role: 'candidate' })
-    expect(() => monitor.leaving('n2', 'n1', ask)).toThrow(/its candidacy in term 1 before its disk had it/)
+    expect(() => monitor.onSend('n2', 'n1', ask)).toThrow(/its candidacy in term 1 before its disk had it/)
     sync('n2')
-    expect(() => monitor.leaving('n2', 'n1', ask)).not.toThrow()
+    expect(() => monitor.onSend('n2', 'n1', ask)).not.toThrow()
   })
 
   test('a candidacy that speaks for a log that is not synced (§5.4.1)', () => {
@@ -281,18 +281,18 @@ describe('what may leave, and when', () => {
     const ask = { type: 'vote', term: 2, lastIndex: 1, lastTerm: 1 }
     step('n2', [hard(1, null), hard(2, 'n2')], { term: 2, vote: 'n2', role: 'candidate' })
     store('n2', [entry(1, 1)], { term: 2, vote: 'n2', last: 1, role: 'candidate' })
-    expect(() => monitor.leaving('n2', 'n1', ask)).toThrow(/a log that ends at 1 in term 1, for which it asks for votes, before/)
+    expect(() => monitor.onSend('n2', 'n1', ask)).toThrow(/a log that ends at 1 in term 1, for which it asks for votes, before/)
     sync('n2')
-    expect(() => monitor.leaving('n2', 'n1', ask)).not.toThrow()
+    expect(() => monitor.onSend('n2', 'n1', ask)).not.toThrow()
   })
 
   test('one vote a term, across restarts too', () => {
     const { monitor, step, start } = cluster()
     step('n2', [hard(1, 'n1')], { term: 1, vote: 'n1' })
-    monitor.leaving('n2', 'n1', grant)
-    monitor.crashed('n2')
+    monitor.onSend('n2', 'n1', grant)
+    monitor.onCrash('n2')
     start('n2', [hard(1, 'n3')], 2, { term: 1, vote: 'n3' })
-    expect(() => monitor.leaving('n2', 'n3', grant)).toThrow(/voted for n1 and for n3 in term 1/)
+    expect(() => monitor.onSend('n2', 'n3', grant)).toThrow(/voted for n1 and for n3 in term 1/)
   })
 
   test('one vote a term on the disk', () => {
@@ -304,14 +304,14 @@ describe('what may leave, and when', () => {
   test('only the leader of a term speaks as one', () => {
     const { monitor } = committedOnTwo()
     const beat = { type: 'heartbeat', term: 1, commit: 0, round: 1 }
-    expect(() => monitor.leaving('n1', 'n3', beat)).not.toThrow()
-    expect(() => monitor.leaving('n3', 'n2', beat)).toThrow(/n3 speaks as leader of term 1, which n1 leads/)
+    expect(() => monitor.onSend('n1', 'n3', beat)).not.toThrow()
+    expect(() => monitor.onSend('n3', 'n2', beat)).toThrow(/n3 speaks as leader of term 1, which n1 leads/)
   })
 
   test('recovery finds everything that was synced', () => {
     const { monitor, step, start } = cluster()
     step('n2', [hard(1, 'n1'), entry(1, 1)], { term: 1, vote: 'n1', last: 1 })
-    monitor.crashed('n2')
+    monitor.onCrash('n2')
     expect(() => start('n2', [hard(1, 'n1')], 2, { term: 1, vote: 'n1' })).toThrow(/found 1 log records, but 2 were synced/)
   })
 })
@@ -319,14 +319,14 @@ describe('what may leave, and when', () => {
 describe('a server that lost its disk counts again', () => {
   /** Five servers, once three; n1, n2 and n3 have the last entry. Then n3 loses its disk. */
   function grown() {
-    const monitor = new RaftMonitor(['n1', 'n2', 'n3'], ['n4', 'n5'])
+    const monitor = new RaftInvariantChecker(['n1', 'n2', 'n3'], ['n4', 'n5'])
     const ids = ['n1', 'n2', 'n3', 'n4', 'n5']
     const members = (index: number, outgoing: readonly string[]): Uint8Array =>
       encodeEntry(index, 1, { kind: 'members', membership: new Membership({ voters: ids, outgoing }) }).bytes
     const step = (node: string, records: readonly Uint8Array[], status: Partial<RaftStatus>, inputs: readonly Input[] = []): void => {
       const output = emptyOutput()
       for (const bytes of records) output.store.push({ stream: 'log', bytes })
-      monitor.stepped({ node, input: { nowUs: 0, wallMs: 0, inputs }, output, status: { ...BLANK, ...status } })
+      monitor.onStep({ node, input: { nowUs: 0, wallMs: 0, inputs }, output, status: { ...BLANK, ...status } })
     }
     const start = (node: string, lostDisk: boolean, incarnation: number): void =>
       step(node, [], {}, [{ kind: 'start', log: [], bulk: [], lostDisk, incarnation }])
@@ -343,7 +343,7 @@ describe('a server that lost its disk counts again', () => {
           commit: index - 1,
           applied: index - 1,
         })
-        monitor.durable(id, 'log', index + 1)
+        monitor.onDurable(id, 'log', index + 1)
       }
       step('n1', [], { ...leads, last: index, commit: index, applied: index })
     }
@@ -351,8 +351,8 @@ describe('a server that lost its disk counts again', () => {
     store(2, joint, ids, { voters: ids, outgoing: ['n1', 'n2', 'n3'] })
     store(3, settled, ids, { voters: ids })
     store(4, entry(4, 1), ['n1', 'n2', 'n3'], { voters: ids })
-    monitor.crashed('n3')
-    monitor.wiped('n3')
+    monitor.onCrash('n3')
+    monitor.onWipe('n3')
     return { start }
   }
 
@@ -366,15 +366,15 @@ describe('what must be so in the end', () => {
     const { monitor, step } = committedOnTwo()
     const truth = (id: string, status: Partial<RaftStatus>) => ({
       ...{ id, state: 'up' as const, status: { ...BLANK, term: 1, ...status } },
-      ...{ peek: () => null, look: () => null },
+      ...{ peek: () => null, inspect: () => null },
     })
     const whole = { last: 1, commit: 1, applied: 1 }
     const [n1, n2] = [truth('n1', { ...whole, role: 'leader' }), truth('n2', whole)]
-    expect(monitor.unsettled([n1, n2, truth('n3', { lostDisk: true })])).toBe('n3 has 0 entries, the leader 1')
-    expect(monitor.unsettled([n1, n2])).toBe('n3 is down')
+    expect(monitor.unsettledReason([n1, n2, truth('n3', { lostDisk: true })])).toBe('n3 has 0 entries, the leader 1')
+    expect(monitor.unsettledReason([n1, n2])).toBe('n3 is down')
     step('n3', [hard(1, null), entry(1, 1)], { term: 1, last: 1 })
     const forgetful = truth('n3', { ...whole, lostDisk: true })
-    expect(monitor.unsettled([n1, n2, forgetful])).toBe('n3 lost its disk, and was not taken in anew')
-    expect(monitor.unsettled([n1, n2, truth('n3', whole)])).toBeNull()
+    expect(monitor.unsettledReason([n1, n2, forgetful])).toBe('n3 lost its disk, and was not taken in anew')
+    expect(monitor.unsettledReason([n1, n2, truth('n3', whole)])).toBeNull()
   })
 })

@@ -1,16 +1,16 @@
 /** Each invariant of sharded mode passes the shipped code, and trips on a broken store, controller or client. */
 import { describe, expect, test } from 'vitest'
 import { emptyOutput, type Message } from '../../src/machine/contract.ts'
-import type { Change, Row, StoreAnswer } from '../../src/modes/led/state-machine.ts'
-import type { Keys } from '../../src/modes/led/stores/keys.ts'
-import { OwnedParts } from '../../src/modes/sharded/owned-parts.ts'
+import type { SnapshotRow, StoreCommand, StoreResponse } from '../../src/modes/led/state-machine.ts'
+import type { KvStore } from '../../src/modes/led/stores/keys.ts'
+import { ShardStateMachine } from '../../src/modes/sharded/owned-parts.ts'
 import { KEY, ShardScene } from '../../src/sim/directed/sharded-scene.ts'
-import type { Endpoint } from '../../src/sim/endpoint.ts'
+import type { SimEndpoint } from '../../src/sim/endpoint.ts'
 import { Violation } from '../../src/sim/monitor.ts'
-import { ControllerRules } from '../../src/sim/sharded-controllers.ts'
+import { ControllerInvariants } from '../../src/sim/sharded-controllers.ts'
 import { ShardLedger } from '../../src/sim/sharded-ledger.ts'
 import { isCarriedOut } from '../../src/sim/sharded-orders.ts'
-import type { MakeParts } from '../../src/sim/sharded-replay.ts'
+import type { ShardStateMachineFactory } from '../../src/sim/sharded-replay.ts'
 import { Group, HIGH, LOW } from '../modes/sharded/groups.ts'
 
 /** The name of the rule that is broken; null if none is. */
@@ -24,7 +24,7 @@ function brokenBy(act: () => void): string | null {
   }
 }
 
-function cluster(makeParts?: MakeParts): { readonly ledger: ShardLedger; readonly g1: Group; readonly g2: Group } {
+function cluster(makeParts?: ShardStateMachineFactory): { readonly ledger: ShardLedger; readonly g1: Group; readonly g2: Group } {
   const ledger = new ShardLedger('range', makeParts)
   const [g1, g2] = ['g1', 'g2'].map((name) => new Group((keys) => ledger.watch(name, keys))) as [Group, Group]
   g1.order('open', { ...LOW, version: 1, more: [HIGH] })
@@ -33,16 +33,16 @@ function cluster(makeParts?: MakeParts): { readonly ledger: ShardLedger; readonl
 }
 
 describe('the ledger', () => {
-  const variant = (bug: string) => (keys: Keys) => new OwnedParts(keys, 'range', bug)
-  const without = (method: 'drop' | 'take') => (keys: Keys) => variant('none')(Object.assign(keys, { [method]: () => undefined }))
-  const forgetting = (kind: string) => (keys: Keys) =>
-    new (class extends OwnedParts {
-      override snapshot(): Iterable<Row> {
+  const variant = (bug: string) => (keys: KvStore) => new ShardStateMachine(keys, 'range', bug)
+  const without = (method: 'drop' | 'take') => (keys: KvStore) => variant('none')(Object.assign(keys, { [method]: () => undefined }))
+  const forgetting = (kind: string) => (keys: KvStore) =>
+    new (class extends ShardStateMachine {
+      override snapshot(): Iterable<SnapshotRow> {
         return [...super.snapshot()].filter((row) => row[0] !== kind)
       }
     })(keys, 'range', 'none')
 
-  test.each<[string, MakeParts, string | null]>([
+  test.each<[string, ShardStateMachineFactory, string | null]>([
     ['the shipped store', variant('none'), null],
     ['a store that serves a frozen part', variant('serve-while-frozen'), 'one owner'],
     ['a store that keeps the keys of a dropped part', without('drop'), 'no stray keys'],
@@ -66,8 +66,8 @@ describe('the ledger', () => {
   })
 
   test('sees a write that runs twice', () => {
-    class Forgetful extends OwnedParts {
-      override ran(_change: Change, _answer: StoreAnswer): void {}
+    class Forgetful extends ShardStateMachine {
+      override recordApplied(_change: StoreCommand, _answer: StoreResponse): void {}
     }
     const { g1 } = cluster((keys) => new Forgetful(keys, 'range', 'none'))
     expect(brokenBy(() => g1.apply({ f: 'put', key: KEY, value: 'Oslo', op: 'c1.a.1' }))).toBe('exactly once')
@@ -76,7 +76,7 @@ describe('the ledger', () => {
   test('sees a client that reports a wrong outcome', () => {
     const { ledger, g1 } = cluster()
     const report = (number: number, outcome: 'ok' | 'fail' | 'info') =>
-      brokenBy(() => ledger.writes.reported('c1', number, { id: 1, outcome, attempts: 1 }))
+      brokenBy(() => ledger.writes.checkReportedOutcome('c1', number, { id: 1, outcome, attempts: 1 }))
     expect([report(1, 'ok'), report(1, 'info'), report(2, 'info'), report(2, 'fail')]).toEqual([null, null, null, null])
     expect([report(1, 'fail'), report(3, 'ok')]).toEqual(['true outcome', 'true outcome'])
     expect(brokenBy(() => g1.apply({ f: 'del', key: KEY, value: null, op: 'c1.a.2' }))).toBe('true outcome')
@@ -104,26 +104,26 @@ test('a server whose store differs from the reference replica is seen', () => {
     settings: { placement: 'range', 'snapshot-after': '2' },
     allInvariants: true,
   })
-  const [server] = scene.nodesOf('g1') as [Endpoint]
-  scene.ask('c1', 'put', KEY, 'Oslo')
+  const [server] = scene.nodesOf('g1') as [SimEndpoint]
+  scene.sendAndWait('c1', 'put', KEY, 'Oslo')
   scene.cut(['v0'], ['n4', 'n5', 'n6'])
-  scene.begin('c2', 'move', 'p2', 'g2')
+  scene.send('c2', 'move', 'p2', 'g2')
   scene.until('the part is frozen', () => !scene.isOpen('g1', 'p2'))
-  expect(scene.ask('c1', 'put', KEY, 'Bergen').outcome).toBe('ok')
+  expect(scene.sendAndWait('c1', 'put', KEY, 'Bergen').outcome).toBe('ok')
   scene.world.crash(server, false)
   scene.world.restart(server)
-  expect(brokenBy(() => scene.pass(2_000))).toBe('equal stores')
+  expect(brokenBy(() => scene.advance(2_000))).toBe('equal stores')
 })
 
 describe('the rules of the controllers', () => {
-  function step(rules: ControllerRules, node: string, heard: readonly object[], sent: readonly object[]): string | null {
+  function step(rules: ControllerInvariants, node: string, heard: readonly object[], sent: readonly object[]): string | null {
     const inputs = heard.map((message) => ({ kind: 'message', from: 'c1', message }) as const)
     const output = { ...emptyOutput(), send: sent.map((message) => ({ to: 'c1', message: message as Message })) }
     return brokenBy(() => rules.stepped({ node, input: { nowUs: 0, wallMs: 0, inputs }, output, status: null }))
   }
 
   test('let a deposed controller answer only what it was asked before its successor led', () => {
-    const rules = new ControllerRules({ hasOpened: () => true })
+    const rules = new ControllerInvariants({ hasOpened: () => true })
     const leads = (term: number) => ({ type: 'council', body: { type: 'heartbeat', term } })
     const get = (request: string) => ({ type: 'row-wanted', request, key: KEY, f: 'get' })
     step(rules, 'v0', [get('early')], [leads(1)])
@@ -134,7 +134,7 @@ describe('the rules of the controllers', () => {
   })
 
   test('want one map for each version, which names only groups that have opened the part', () => {
-    const rules = new ControllerRules({ hasOpened: (group) => group !== 'g3' })
+    const rules = new ControllerInvariants({ hasOpened: (group) => group !== 'g3' })
     const tell = (version: number, group: string) =>
       step(rules, 'v0', [], [{ type: 'shard-map', map: { version, groups: [], parts: [{ ...LOW, group }] } }])
     expect([tell(1, 'g1'), tell(2, 'g2'), tell(2, 'g1'), tell(3, 'g3')]).toEqual([null, null, 'true map', 'true map'])

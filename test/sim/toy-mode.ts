@@ -2,7 +2,7 @@
 import { decode, encode } from '../../src/machine/codec.ts'
 import { emptyOutput, type Input, type Machine, type Operation, type Output, type StepInput } from '../../src/machine/contract.ts'
 import { MS } from '../../src/machine/time.ts'
-import type { ClientRoleOptions, Mode, NodeRoleOptions } from '../../src/modes/mode.ts'
+import type { ClientMachineOptions, Mode, NodeMachineOptions } from '../../src/modes/mode.ts'
 
 type Value = Operation['value']
 interface Ask {
@@ -23,12 +23,12 @@ const PRIMARY = 'n1'
 const RETRY_US = 60 * MS
 
 class ToyNode implements Machine {
-  readonly #options: NodeRoleOptions
+  readonly #options: NodeMachineOptions
   readonly #values = new Map<string, string>()
   readonly #answers = new Map<string, Answer>()
   #stored = 0
 
-  constructor(options: NodeRoleOptions) {
+  constructor(options: NodeMachineOptions) {
     this.#options = options
   }
 
@@ -149,11 +149,11 @@ export const toyMode: Mode = {
     caughtBy: 'simulator',
   })),
   operations: ['get', 'put', 'del', 'cas', 'add', 'append'],
-  createNode: (options: NodeRoleOptions) => new ToyNode(options),
-  createClient: (_options: ClientRoleOptions) => new ToyClient(),
-  predict: () => ({ state: 'healthy', uncertain: false, spare: 0, why: 'a toy' }),
+  createNode: (options: NodeMachineOptions) => new ToyNode(options),
+  createClient: (_options: ClientMachineOptions) => new ToyClient(),
+  predictHealth: () => ({ state: 'healthy', uncertain: false, spare: 0, why: 'a toy' }),
   subjects: [],
   summarize: () => ({ leader: PRIMARY, term: 1, concern: { kind: 'none' } }),
-  describe: () => null,
-  checks: [],
+  describeEvent: () => null,
+  finalChecks: [],
 }

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { readTranscript, writeTranscript } from '../../src/sim/transcript/file.ts'
-import { showPlayed } from '../../src/sim/transcript/show-played.ts'
+import { runTranscriptCommand } from '../../src/sim/transcript/show-played.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-transcript-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -14,13 +14,13 @@ function played(text: string): { readonly code: number; readonly lines: readonly
   const file = join(folder, 'one.txt')
   writeFileSync(file, text)
   const lines: string[] = []
-  const code = showPlayed(file, (line) => lines.push(line))
+  const code = runTranscriptCommand(file, (line) => lines.push(line))
   return { code, lines: lines.map((line) => line.replaceAll(file, 'one.txt')) }
 }
 
 describe('the file', () => {
   test('is the same after it was read and written, whatever stands in it', () => {
-    const random = seeded('transcripts')
+    const random = seededRandom('transcripts')
     const parts = ['# a remark', '', 'wait 1ms', 'log\n----\nn1  1.1 noop', 'status\n----', '# two\n# lines']
     for (let round = 0; round < 300; round++) {
       const text = writeTranscript(readTranscript(Array.from({ length: random.between(1, 8) }, () => random.pick(parts)).join('\n\n')))

@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest'
-import { drawAtomicScenario } from '../../src/sim/atomic-scenario.ts'
-import { plainMonitor } from '../../src/sim/monitor.ts'
-import { Trace } from '../../src/sim/trace.ts'
+import { drawKvScenario } from '../../src/sim/atomic-scenario.ts'
+import { createNoopChecker } from '../../src/sim/monitor.ts'
+import { SimTrace } from '../../src/sim/trace.ts'
 import { World } from '../../src/sim/world.ts'
 import { datagramsOf } from '../node/support.ts'
 import { toyMode } from './toy-mode.ts'
 
 test('a message is judged when it leaves its sender, not again when a hold lets it go: the sender may have lost its disk since', () => {
   const judged: unknown[] = []
-  const scenario = drawAtomicScenario(toyMode, 7)
+  const scenario = drawKvScenario(toyMode, 7)
   const monitor = {
-    ...plainMonitor(),
-    leaving: (_from: string, _to: string, message: unknown) => judged.push(message),
+    ...createNoopChecker(),
+    onSend: (_from: string, _to: string, message: unknown) => judged.push(message),
   }
-  const world = new World({ mode: toyMode, bug: 'none', scenario, monitor, trace: new Trace(null), onResult: () => {} })
+  const world = new World({ mode: toyMode, bug: 'none', scenario, checker: monitor, trace: new SimTrace(null), onResult: () => {} })
   const [bytes = new Uint8Array()] = datagramsOf('n1', 'n2', [{ type: 'said' }])
   world.network.hold('n1', 'n2')
   world.transmit('n1', 'n2', bytes)

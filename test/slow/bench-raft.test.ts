@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { findEtcd } from '../../src/bench/etcd-cluster.ts'
 import { measureRaft } from '../../src/bench/raft.ts'
-import type { BenchRow } from '../../src/bench/sides.ts'
+import type { ThroughputRow } from '../../src/bench/sides.ts'
 import { UsageError } from '../../src/lab/usage-error.ts'
 
 it('puts and reads are answered on every side, also by etcd where it is installed', async () => {
-  const rows: BenchRow[] = []
+  const rows: ThroughputRow[] = []
   const etcd = findEtcd()
   await measureRaft({ rounds: 1, slices: 1, ms: 100, clients: [2] }, etcd, (row) => rows.push(row))
   const beside = etcd === null ? [] : ['etcd']

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { measureSharded } from '../../src/bench/sharded.ts'
-import type { BenchRow } from '../../src/bench/sides.ts'
+import type { ThroughputRow } from '../../src/bench/sides.ts'
 
 it('puts are answered in both modes', async () => {
-  const rows: BenchRow[] = []
+  const rows: ThroughputRow[] = []
   await measureSharded({ rounds: 1, slices: 1, ms: 500 }, [2], (row) => rows.push(row))
   expect(rows.map(({ f, clients, sides }) => [f, clients, ...sides.map(({ name }) => name)])).toEqual([['put', 2, 'sharded', 'raft']])
   for (const { perSecond, ratios } of rows.flatMap(({ sides }) => sides)) expect(Math.min(perSecond, ...ratios)).toBeGreaterThan(0)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { benchDrawing } from '../../src/bench/drawing.ts'
+import { benchRendering } from '../../src/bench/drawing.ts'
 import { benchShim } from '../../src/bench/shim.ts'
 
 it('the relay bench carries traffic over both relays and relates them', async () => {
@@ -9,7 +9,7 @@ it('the relay bench carries traffic over both relays and relates them', async ()
 })
 
 it('the drawing bench draws, and relates the relay beside a screen to the one without', async () => {
-  const bench = await benchDrawing({ rounds: 1, ms: 50 })
+  const bench = await benchRendering({ rounds: 1, ms: 50 })
   expect(bench.ratios).toHaveLength(1)
   for (const figure of Object.values(bench).flat()) expect(figure).toBeGreaterThan(0)
 })

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { LAB_KV } from '../../src/check/kv-steps.ts'
+import { BUILT_IN_KV } from '../../src/check/kv-steps.ts'
 import { checkLinearizable } from '../../src/check/linearizable.ts'
-import { nothingLost } from '../../src/check/nothing-lost.ts'
+import { nothingLostChecker } from '../../src/check/nothing-lost.ts'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { type Random, seeded } from '../../src/machine/random.ts'
+import { type Random, seededRandom } from '../../src/machine/random.ts'
 import { randomHistory } from '../check/random-history.ts'
 
 const LIMITS = { timeMs: 20_000, configurations: 1_000_000 }
@@ -14,7 +14,7 @@ const MIXES = [
 ] as const
 
 function verdictOf(history: readonly HistoryEvent[]): string {
-  return checkLinearizable(history, LIMITS, LAB_KV).verdict
+  return checkLinearizable(history, LIMITS, BUILT_IN_KV).verdict
 }
 
 function draw(random: Random): HistoryEvent[] {
@@ -70,7 +70,7 @@ describe('the verdict stays the same', () => {
       },
     ],
   ])('%s', (name, change) => {
-    const random = seeded(name)
+    const random = seededRandom(name)
     const met = new Map<string, number>()
     for (let round = 0; round < ROUNDS; round++) {
       const history = draw(random)
@@ -84,7 +84,7 @@ describe('the verdict stays the same', () => {
 })
 
 test('what is linearizable has lost nothing', () => {
-  const random = seeded('lost')
+  const random = seededRandom('lost')
   const met = new Map<string, number>()
   for (let round = 0; round < 2_000; round++) {
     const history = randomHistory(random, {
@@ -96,7 +96,7 @@ test('what is linearizable has lost nothing', () => {
       spoilt: 0.02,
     })
     if (verdictOf(history) !== 'valid') continue
-    const { verdict, why } = nothingLost.check(history, LIMITS)
+    const { verdict, why } = nothingLostChecker.check(history, LIMITS)
     expect(verdict, `${why}\n${JSON.stringify(history)}`).not.toBe('invalid')
     met.set(verdict, (met.get(verdict) ?? 0) + 1)
   }

@@ -1,6 +1,6 @@
 /** Known-bad variants whose moment the shared fault mix hardly ever meets: each is led there under virtual time. */
 import { describe, expect, test } from 'vitest'
-import { hasScenario, playScenario } from '../../src/sim/directed/scenarios.ts'
+import { hasDirectedScenario, runDirectedScenario } from '../../src/sim/directed/scenarios.ts'
 
 describe.each([
   ['raft', 'ack-last', /^acknowledged log: n\d says in term \d+ that its log matches up to \d+/],
@@ -35,13 +35,13 @@ describe.each([
   const seeds = [1, 2, 3, 4]
 
   test('is caught', () => {
-    let why = playScenario(mode, bug, 1)
-    for (const seed of seeds.slice(1)) why ??= playScenario(mode, bug, seed)
+    let why = runDirectedScenario(mode, bug, 1)
+    for (const seed of seeds.slice(1)) why ??= runDirectedScenario(mode, bug, seed)
     expect(`${why?.invariant}: ${why?.message}`).toMatch(found)
   })
 
   test('is no trouble for the honest node', () => {
-    expect(hasScenario(mode, bug)).toBe(true)
-    expect(seeds.map((seed) => playScenario(mode, bug, seed, 'none')).filter((violation) => violation !== null)).toEqual([])
+    expect(hasDirectedScenario(mode, bug)).toBe(true)
+    expect(seeds.map((seed) => runDirectedScenario(mode, bug, seed, 'none')).filter((violation) => violation !== null)).toEqual([])
   })
 })

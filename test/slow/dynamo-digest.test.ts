@@ -1,9 +1,9 @@
 /** The digest of a copy (A2): what replicas compare in place of the copies, so two that differ must not have one. */
 import { expect, test } from 'vitest'
-import { digest } from '../../src/modes/dynamo/versions/copy.ts'
-import type { Copy, Version } from '../../src/modes/dynamo/versions.ts'
+import { digestCopy } from '../../src/modes/dynamo/versions/copy.ts'
+import type { KeyCopy, ValueVersion } from '../../src/modes/dynamo/versions.ts'
 
-const version = (more: Partial<Version> = {}): Version => ({
+const version = (more: Partial<ValueVersion> = {}): ValueVersion => ({
   dot: { actor: 'n1', n: 1 },
   clock: {},
   value: 'eggs',
@@ -11,7 +11,7 @@ const version = (more: Partial<Version> = {}): Version => ({
   wallMs: 1_700_000_000_000,
   ...more,
 })
-const copy = (versions: readonly Version[], seen: Partial<Copy['seen']> = {}): Copy => ({
+const copy = (versions: readonly ValueVersion[], seen: Partial<KeyCopy['seen']> = {}): KeyCopy => ({
   seen: { clock: {}, dots: [], ...seen },
   versions,
 })
@@ -37,7 +37,7 @@ test('whatever differs makes another digest', () => {
     copy([version(), version()]),
     copy([version(), version({ op: 'c1.2' })]),
   ]
-  expect(new Set(copies.map(digest)).size).toBe(copies.length)
+  expect(new Set(copies.map(digestCopy)).size).toBe(copies.length)
 })
 
 test('in whatever order versions, dots and actors are listed, it is the same', () => {
@@ -48,12 +48,12 @@ test('in whatever order versions, dots and actors are listed, it is the same', (
   ]
   const a = copy([one, two], { clock: { n1: 3, n2: 4 }, dots })
   const b = copy([two, one], { clock: { n2: 4, n1: 3 }, dots: [...dots].reverse() })
-  expect(digest(a)).toBe(digest(b))
+  expect(digestCopy(a)).toBe(digestCopy(b))
 })
 
 test('of two hundred thousand copies that are nearly alike no two share a digest, and each half is as good as chance', () => {
   const digests = Array.from({ length: 200_000 }, (_, i) =>
-    digest(copy([version({ op: `c${i % 64}.${i}`, value: `v${i}`, dot: { actor: `n${i % 5}`, n: 1 + (i % 7) } })])),
+    digestCopy(copy([version({ op: `c${i % 64}.${i}`, value: `v${i}`, dot: { actor: `n${i % 5}`, n: 1 + (i % 7) } })])),
   )
   expect(new Set(digests).size).toBe(digests.length)
   // Chance lets about five pairs of 200,000 meet in 32 bits.

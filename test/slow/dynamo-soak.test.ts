@@ -12,10 +12,10 @@ const CHAOS_S = Math.max(10, (MINUTES * 60) / STRETCHES - BETWEEN_S)
 /** A third of what is asked for; a machine with a load of thirty on its two cores still did nearly all of it. */
 const LEAST_ACKNOWLEDGED_A_MINUTE = 2_000
 const TOGETHER_S = 120
-const MOST_TRIES = 5
+const MAX_TRIES = 5
 /** A disk that is cleaned this early holds a few files of 4 MB at most, however long it runs. */
 const CLEAN_AT = '256kb'
-const MOST_LOG_BYTES = 16e6
+const MAX_LOG_BYTES = 16e6
 
 test(`${MINUTES} minutes of every fault, members that come and go, and disks that are lost one at a time: nothing lost, and all comes together`, async () => {
   const marked = mark()
@@ -64,7 +64,7 @@ test(`${MINUTES} minutes of every fault, members that come and go, and disks tha
 
   expect(verdict).toMatchObject({ verdict: 'valid' })
   expect(seen.odd).toEqual([])
-  expect(Math.max(...logs)).toBeLessThan(MOST_LOG_BYTES)
+  expect(Math.max(...logs)).toBeLessThan(MAX_LOG_BYTES)
   expect(left).toEqual([])
   expect(acked).toBeGreaterThan(MINUTES * LEAST_ACKNOWLEDGED_A_MINUTE)
   for (const kind of KINDS) expect(seen.confirmed.get(kind) ?? 0, `${kind} happened`).toBeGreaterThanOrEqual(MINUTES / 2)
@@ -75,6 +75,6 @@ async function sure(lab: LabHandle, line: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     const answer = await lab.do(line)
     if (answer.status === 'ok' || (tries > 1 && answer.status === 'refused')) return
-    if (tries === MOST_TRIES) throw new Error(`${line}: ${answer.status} ${answer.code ?? ''} ${answer.text ?? ''}`)
+    if (tries === MAX_TRIES) throw new Error(`${line}: ${answer.status} ${answer.code ?? ''} ${answer.text ?? ''}`)
   }
 }

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { convergesWithinUs } from '../../src/modes/dynamo/rest.ts'
-import { readOptions } from '../../src/modes/dynamo/settings.ts'
+import { convergenceBoundUs } from '../../src/modes/dynamo/rest.ts'
+import { parseDynamoOptions } from '../../src/modes/dynamo/settings.ts'
 import { nowAndThen, soak } from '../modes/dynamo/background/soak.ts'
 import { DynamoCluster, values } from '../modes/dynamo/harness.ts'
 
 /** With the margin that a shared machine does not need in virtual time. */
-const BUDGET_MS = convergesWithinUs(readOptions({}), 5) / 1_000
+const BUDGET_MS = convergenceBoundUs(parseDynamoOptions({}), 5) / 1_000
 
 function fill(cluster: DynamoCluster, through: readonly string[], prefix: string, count: number): readonly string[] {
   const written = Array.from({ length: count }, (_, i) => `${prefix}${i}`)

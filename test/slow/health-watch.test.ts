@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { type HealthEvent, HealthWatch } from '../../src/cluster/health.ts'
+import { type HealthEvent, HealthMonitor } from '../../src/cluster/health.ts'
 import { RunClock } from '../../src/history/clock.ts'
 import { emptyOutput, type Machine } from '../../src/machine/contract.ts'
 import { nodeIds, PROBE_KEY } from '../../src/machine/ids.ts'
-import type { Concern, Mode, NodeView, Settings } from '../../src/modes/mode.ts'
+import type { HealthConcern, Mode, NodeView, Settings } from '../../src/modes/mode.ts'
 import { TOY_MODE } from '../cluster/toy.ts'
 import { until } from '../cluster/until.ts'
 
@@ -15,7 +15,7 @@ class FakeCluster {
   mute = false
   readonly asked: { readonly node: string; readonly key: string }[] = []
   readonly bent = false
-  concern: Concern = { kind: 'none' }
+  concern: HealthConcern = { kind: 'none' }
 
   views(): NodeView[] {
     return this.ids.map((id) => ({ id, state: 'live', status: null, statusAgeMs: 0 }))
@@ -60,7 +60,7 @@ async function watched(cluster: FakeCluster, changes: Partial<Mode> = {}, option
     summarize: () => ({ leader: null, term: null, concern: cluster.concern }),
     ...changes,
   }
-  const health = await HealthWatch.open({
+  const health = await HealthMonitor.open({
     mode,
     get settings() {
       return options.settings
@@ -69,7 +69,7 @@ async function watched(cluster: FakeCluster, changes: Partial<Mode> = {}, option
     runId: 1,
     clock: new RunClock(),
     cluster,
-    network: { open: () => true, linked: () => true, bent: false },
+    network: { isOpen: () => true, isLinked: () => true, isImpaired: false },
     connect: async () => ({}),
     findingAfterMs: 200,
     onEvent: (event) => events.push(event),
@@ -87,7 +87,7 @@ test('what the nodes themselves say is not whole degrades, shows in the ribbon, 
   expect(health.observed.why).toBe('12 hints wait for n3')
   cluster.concern = { kind: 'none' }
   await until('healthy again', () => health.healthy)
-  expect(health.ribbon.all.map(({ state }) => state)).toEqual(['unhealthy', 'healthy', 'degraded', 'healthy'])
+  expect(health.timeline.all.map(({ state }) => state)).toEqual(['unhealthy', 'healthy', 'degraded', 'healthy'])
   const told = events.flatMap((event) => (event.type === 'health' ? [`${event.which} ${event.state} ${event.why}`] : [event.type]))
   expect(told).toEqual([
     'observed healthy all 3 nodes answer',
@@ -114,7 +114,7 @@ test('an outage from the first moment on is told once where the faults explain i
   const observed = ({ events }: { readonly events: readonly HealthEvent[] }) =>
     events.flatMap((event) => (event.type === 'health' && event.which === 'observed' ? [event.state] : []))
   const outage = await watched(silent, {
-    predict: () => ({ state: 'unhealthy', uncertain: false, spare: 0, why: 'two of three are down' }),
+    predictHealth: () => ({ state: 'unhealthy', uncertain: false, spare: 0, why: 'two of three are down' }),
   })
   const start = await watched(silent)
   await until('it is told', () => observed(outage).length > 0)
@@ -173,6 +173,6 @@ test('of many nodes that fail only a few are asked at the same time: they would 
   cluster.mute = true
   cluster.asked.length = 0
   await until('some are asked', () => cluster.asked.length >= 8)
-  health.changed()
+  health.onFaultsChanged()
   expect(new Set(cluster.asked.map(({ node }) => node)).size).toBe(8)
 })

@@ -3,8 +3,8 @@ import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { flipBit } from '../../src/cluster/disk-faults.ts'
-import { Witness } from '../../src/lab/suites/witness.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { IncidentCollector } from '../../src/lab/suites/witness.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { exitOfSuite } from '../../src/report/outcome.ts'
 import type { CheckResult, RunEvent, SuiteResult } from '../../src/report/result.ts'
 import { freshFolder, openSmall } from '../lab/real-lab.ts'
@@ -27,7 +27,7 @@ async function behindItsBack(text: string, deed: (runFolder: string, event: RunE
 
 /** Damage that no command of the lab did. */
 function rot(runFolder: string): void {
-  flipBit('n1', join(runFolder, 'data', 'n1'), seeded('rot'))
+  flipBit('n1', join(runFolder, 'data', 'n1'), seededRandom('rot'))
 }
 
 /** What the kernel does when memory is short, or a defect of the runtime. */
@@ -94,8 +94,8 @@ test('a finding fails a lab, unless the lab runs a known-bad variant', async () 
     ['local-reads', 'the bug switched on for this run: local-reads'],
   ] as const) {
     const lab = await openSmall({ nodes: 1, settings: { bug } })
-    const witness = new Witness({ mode: 'raft', nodes: 1, seed: null, settings: {}, given: [], parts: [] }, () => 5)
-    witness.attend(lab)
+    const witness = new IncidentCollector({ mode: 'raft', nodes: 1, seed: null, settings: {}, given: [], parts: [] }, () => 5)
+    witness.subscribe(lab)
     lab.run.events.emit('finding', 'FINDING unhealthy')
     await lab.close()
     expect(witness.incidents).toEqual([{ time: 5, kind: 'finding', text: 'FINDING unhealthy', explained }])

@@ -5,9 +5,9 @@ import { checkers } from '../../src/check/registry.ts'
 import { openClient } from '../../src/client/client.ts'
 import type { Client } from '../../src/client/types.ts'
 import { RunClock } from '../../src/history/clock.ts'
-import { Recorder } from '../../src/history/recorder.ts'
-import { kernelDrops } from '../../src/host/kernel-drops.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { HistoryRecorder } from '../../src/history/recorder.ts'
+import { readKernelDrops } from '../../src/host/kernel-drops.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { startShim } from '../../src/net/shim.ts'
 import type { Shim } from '../../src/net/types.ts'
 import { leading, openReal, type Real, RUN_ID } from '../cluster/real.ts'
@@ -22,7 +22,7 @@ const CLIENTS = ['c1', 'c2', 'c3']
 const ATTACKER = 'c9'
 const KEYS = 10
 const THINK_MS = 20
-const MOST_GROWTH = 24 * 1024 * 1024
+const MAX_GROWTH = 24 * 1024 * 1024
 const LIMITS = { timeMs: 60_000, configurations: 2_000_000 }
 const REASONS = ['short', 'version', 'crc', 'run', 'receiver', 'sender', 'malformed']
 
@@ -44,7 +44,7 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
     await shim.close()
   })
   await leading(real)
-  const recorder = new Recorder({ nowNs: () => real.clock.nowNs() })
+  const recorder = new HistoryRecorder({ nowNs: () => real.clock.nowNs() })
   const clients = await Promise.all(CLIENTS.map((id) => recordedClient(real, recorder, id)))
   const attacker = await bound()
   onTestFinished(() => void attacker.close())
@@ -57,8 +57,8 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
   await until('every pair spoke', () => tap.pairs.length >= 3 * 2 + 2 * CLIENTS.length)
 
   const sent: Sent = { shim: 0, process: 0, shimStrangers: 0, processStrangers: 0, reasons: new Map() }
-  const hostility = new Hostility(seeded('hostility'), RUN_ID)
-  const random = seeded('throws')
+  const hostility = new Hostility(seededRandom('hostility'), RUN_ID)
+  const random = seededRandom('throws')
   const before = await attack(COUNT * 0.4)
   const after = await attack(COUNT * 0.6)
   console.log(`resident memory at 40 % and at the end, MB: ${before.map(mb)} / ${after.map(mb)}`)
@@ -69,7 +69,7 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
   await pause(1_500)
 
   expect(real.events.filter(({ type }) => type === 'exit')).toEqual([])
-  for (const [i, bytes] of after.entries()) expect(bytes - (before[i] ?? 0)).toBeLessThan(MOST_GROWTH)
+  for (const [i, bytes] of after.entries()) expect(bytes - (before[i] ?? 0)).toBeLessThan(MAX_GROWTH)
   await addsUp()
   // The machines themselves met what no envelope stops.
   for (const reason of ['malformed', 'not-a-member']) expect(refusedByMachines(reason), reason).toBeGreaterThan(COUNT / 1_000)
@@ -146,7 +146,7 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
   async function uncounted(): Promise<{ readonly toShim: number; readonly fromShim: number }> {
     const report = await shim.report()
     const { passed, dropped } = totalsOf(report)
-    const lostAtTap = (await kernelDrops(tap.localPorts())) ?? 0
+    const lostAtTap = (await readKernelDrops(tap.localPorts())) ?? 0
     return {
       toShim: tap.relayed + sent.shim + sent.shimStrangers - (report.strangers + passed + dropped + (report.kernelDrops ?? 0)),
       fromShim: passed - (tap.delivered + lostAtTap),
@@ -168,7 +168,7 @@ test(`${COUNT} hostile datagrams at shim and nodes of a working cluster`, async 
     const lost = {
       shim: report.kernelDrops ?? 0,
       nodes: hosts.reduce((sum, host) => sum + (host?.kernelDrops ?? 0), 0),
-      tap: (await kernelDrops(tap.localPorts())) ?? 0,
+      tap: (await readKernelDrops(tap.localPorts())) ?? 0,
     }
     console.log(
       JSON.stringify({ sent: { ...sent, reasons: Object.fromEntries(sent.reasons) }, reasons, strangersHeard, passed, dropped, lost }),
@@ -196,7 +196,7 @@ function totalsOf(report: Awaited<ReturnType<Shim['report']>>): { readonly passe
   }
 }
 
-async function recordedClient(real: Real, recorder: Recorder, id: string): Promise<Client> {
+async function recordedClient(real: Real, recorder: HistoryRecorder, id: string): Promise<Client> {
   const { mode, settings, clock, cluster } = real
   const connect = (client: string, port: number): Promise<Readonly<Record<string, number>>> => cluster.connect(client, port)
   const client = await openClient({ id, mode, settings, nodes: cluster.ids, seed: '7', runId: RUN_ID, clock, connect, recorder })
@@ -205,7 +205,7 @@ async function recordedClient(real: Real, recorder: Recorder, id: string): Promi
 }
 
 async function loop(client: Client, index: number, working: { readonly on: boolean }): Promise<void> {
-  const random = seeded(`work/${client.id}`)
+  const random = seededRandom(`work/${client.id}`)
   for (let i = 0; working.on; i++) {
     const key = `k${random.between(0, KEYS - 1)}`
     const f = random.chance(0.5) ? 'put' : 'get'

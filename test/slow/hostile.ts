@@ -3,8 +3,8 @@ import { crc32 } from '../../src/host/crc32.ts'
 import { decode, encode } from '../../src/machine/codec.ts'
 import type { EndpointId } from '../../src/machine/contract.ts'
 import type { Random } from '../../src/machine/random.ts'
-import { parseMessage } from '../../src/modes/raft/messages.ts'
-import { openDatagram, openEnvelope, seal } from '../../src/node/envelope.ts'
+import { parseRaftMessage } from '../../src/modes/raft/messages.ts'
+import { createEnvelope, decodeDatagram, sealEnvelope } from '../../src/node/envelope.ts'
 import { readFragment, writeFragmentHeader } from '../../src/node/fragments.ts'
 import { endOfValue } from '../../src/node/message-shape.ts'
 import { splitMessages } from '../../src/node/outbox.ts'
@@ -72,15 +72,15 @@ export class Hostility {
   #otherRun(bytes: Uint8Array): Uint8Array {
     const other = Uint8Array.from(bytes)
     new DataView(other.buffer).setUint32(RUN_AT, this.#runId + this.#random.between(1, 1_000), true)
-    return seal(other, crc32)
+    return sealEnvelope(other, crc32)
   }
 
   /** Everything about the envelope is right. */
   #sealed(from: EndpointId, to: EndpointId, kind: 'messages' | 'fragment', payload: Uint8Array): Uint8Array {
     const header = { kind, runId: this.#runId, group: 0, from, to, incarnation: 1, sequence: this.#random.between(0, 1_000_000) }
-    const bytes = openEnvelope(header, payload.length)
+    const bytes = createEnvelope(header, payload.length)
     bytes.set(payload, bytes.length - payload.length)
-    return seal(bytes, crc32)
+    return sealEnvelope(bytes, crc32)
   }
 
   /** Its header lies, or it is the first of a message whose rest never comes. */
@@ -113,7 +113,7 @@ export class Hostility {
       const type = random.chance(0.95) ? random.pick(TYPES) : this.#value(2)
       const fields = Array.from({ length: random.between(0, 10) }, () => [random.pick(FIELDS), this.#value(2)])
       const value: unknown = random.chance(0.95) ? Object.fromEntries([...fields, ['type', type]]) : this.#value(3)
-      const parsed = parseMessage(value)
+      const parsed = parseRaftMessage(value)
       if (parsed === null || (outsider && !['open', 'write', 'reply', 'refusal'].includes(parsed.type))) return encode(value)
     }
   }
@@ -160,7 +160,7 @@ export class Hostility {
 
 /** For which reasons a node must drop it, before its machine sees anything. What it takes is not counted here. */
 export function expectedDrops(runId: number, from: EndpointId, to: EndpointId, bytes: Uint8Array): string[] {
-  const opened = openDatagram(bytes, { runId, group: 0, to, from }, crc32)
+  const opened = decodeDatagram(bytes, { runId, group: 0, to, from }, crc32)
   if (!opened.ok) return [opened.reason]
   if (opened.header.kind === 'fragment') return readFragment(opened.payload) === null ? ['malformed'] : []
   const messages = splitMessages(opened.payload)

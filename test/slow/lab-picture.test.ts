@@ -52,7 +52,7 @@ test('cuts are links, rules are watched, and the ribbon is the one that health k
   expect(lab.scene.bent).toEqual([{ from: 'n1', to: 'n2', cut: true, words: 'cut' }])
   await shared.must('heal', 'kill n2 n3', 'expect unhealthy within 20s', 'restart n2 n3', 'expect healthy within 20s')
   expect(lab.scene.bent).toEqual([])
-  expect(lab.scene.ribbon).toEqual(lab.run.health.ribbon.all)
+  expect(lab.scene.ribbon).toEqual(lab.run.health.timeline.all)
   await until(lab, ({ invariants }) => invariants.some(({ name, holds }) => name === 'linearizable so far' && holds === true))
   expect(lab.scene.invariants.filter(({ holds }) => holds === false)).toEqual([])
   expect(lab.scene.invariants.map(({ name }) => name)).toContain('committed entries are kept')

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { type MarkRequest, type MarkResult, markLabs, type StudentMarked } from '../../src/lab/marking/mark-labs.ts'
-import { nameSeed } from '../../src/lab/marking/paper.ts'
+import { seedFromFileName } from '../../src/lab/marking/paper.ts'
 import { runLabs } from '../../src/lab/suites/run-labs.ts'
 import { fence, keyText, papers } from '../lab/marking/papers.ts'
 import { freshFolder } from '../lab/real-lab.ts'
@@ -95,16 +95,20 @@ test('what ran can be run again: the lab as it was put together, with the same s
   const ada = told.find(({ student }) => student === 'ada/lab')
   expect(told.map(({ student }) => student).sort()).toEqual(['ada/lab', 'bob/lab'])
   // On a busy machine there are several, and one of them counts.
-  const [, run = ''] = /runs\/([^/]+)\/lab\.md/.exec(ada?.again[0] ?? '') ?? []
+  const [, run = ''] = /runs\/([^/]+)\/lab\.md/.exec(ada?.reproduceCommands[0] ?? '') ?? []
   expect(readdirSync(join(folder, '.splitbrain', 'runs'))).toContain(run)
   const lab = join(folder, '.splitbrain', 'runs', run, 'lab.md')
-  expect(ada?.rows[0]?.seed).toBe(nameSeed('lab'))
-  expect(ada?.again).toEqual([
-    expect.stringMatching(new RegExp(`^splitbrain run .*${run}/lab\\.md --seed ${nameSeed('lab')} --patience 2$`)),
+  expect(ada?.rows[0]?.seed).toBe(seedFromFileName('lab'))
+  expect(ada?.reproduceCommands).toEqual([
+    expect.stringMatching(new RegExp(`^splitbrain run .*${run}/lab\\.md --seed ${seedFromFileName('lab')} --patience 2$`)),
   ])
   expect(JSON.parse(readFileSync(join(folder, '.splitbrain', 'runs', run, 'result.json'), 'utf8'))).toMatchObject({ status: 'failed' })
   const usual = { stdin: null, tags: [], jobs: 1, repeat: 1, untilFail: false, bail: false, patience: 1, update: false }
-  const again = await runLabs({ ...usual, paths: [lab], seed: nameSeed('lab'), baseDir: folder }, () => {}, new AbortController().signal)
+  const again = await runLabs(
+    { ...usual, paths: [lab], seed: seedFromFileName('lab'), baseDir: folder },
+    () => {},
+    new AbortController().signal,
+  )
   expect(again.suites[0]?.cases.map(({ status }) => status)).toEqual(['passed', 'passed', 'passed', 'passed', 'passed', 'passed', 'failed'])
 })
 

@@ -6,7 +6,7 @@ import type { Mode } from '../../src/modes/mode.ts'
 import { primary } from '../../src/modes/primary/primary.ts'
 import { raft } from '../../src/modes/raft/raft.ts'
 import { sharded } from '../../src/modes/sharded/sharded.ts'
-import { runMutants } from '../../src/sim/mutants.ts'
+import { runKnownBadVariants } from '../../src/sim/mutants.ts'
 
 /** The invariants and checkers that may be the first to see it. */
 const CAUGHT_BY: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
@@ -115,7 +115,7 @@ const SEEDS = { from: 1, to: 600 }
 
 test.each([raft, dynamo, primary, sharded, jobs])('$name', async (mode: Mode) => {
   const caughtBy = CAUGHT_BY[mode.name] ?? {}
-  const mutants = await runMutants({ mode, ...SEEDS })
+  const mutants = await runKnownBadVariants({ mode, ...SEEDS })
   expect(mutants.map(({ name }) => name).sort()).toEqual(Object.keys(caughtBy).sort())
   const wrong = mutants.filter(({ name, caughtBy: rule }) => rule === null || caughtBy[name]?.test(rule) !== true)
   expect(wrong).toEqual([])

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import pty from '@lydell/node-pty'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { until } from '../cluster/until.ts'
 import { COMMAND, ROOT } from '../e2e/run-built.ts'
 import { start } from '../start.ts'
@@ -73,7 +73,7 @@ describe.runIf(process.platform === 'linux')(`${ROUNDS} labs killed at any momen
     ['under npm start', npmStart],
     ['on a terminal', terminal],
   ])('%s', async (name, start) => {
-    const random = seeded(`orphans ${name}`)
+    const random = seededRandom(`orphans ${name}`)
     let early = 0
     let slowestMs = 0
     for (let round = 0; round < ROUNDS; round++) {

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { bundleLab, leftBehind, startLab } from '../cluster/orphans.ts'
 import { leftAfter } from './marked.ts'
 
@@ -10,7 +10,7 @@ test.runIf(process.platform === 'linux')(
   `${ROUNDS} labs killed at any moment, starts included, leave nothing within two seconds`,
   async () => {
     const program = await bundleLab()
-    const random = seeded('orphans')
+    const random = seededRandom('orphans')
     let starting = 0
     for (let round = 0; round < ROUNDS; round++) {
       const lab = startLab(program)

@@ -95,7 +95,7 @@ test('a student’s reset while a block runs is no part of the lesson; what one 
     const ended = enter()
     await vi.waitFor(() => expect(player.state.blocks.get(2)?.steps[0]?.status).toBe('running'), { timeout: 20_000, interval: 20 })
     await must(lab, 'reset mode=dynamo')
-    player.say({ type: 'stop' })
+    player.handleInput({ type: 'stop' })
     expect((await ended).phase).toMatchObject({ kind: 'failed', at: 2 })
     expect((await enter()).phase).toEqual({ kind: 'ready', at: 4 })
     expect((await enter()).phase).toMatchObject({ kind: 'changed', changes: { words: ['reset the cluster'], commands: null } })
@@ -167,7 +167,7 @@ test('a block that is stopped begins no other command, leaves none running, fail
   try {
     const ended = enter()
     await vi.waitFor(() => expect(waits()).toBe(true), { timeout: 20_000, interval: 20 })
-    player.say({ type: 'stop' })
+    player.handleInput({ type: 'stop' })
     expect((await ended).phase).toEqual({ kind: 'failed', at: 2, explained: false })
     expect(player.state.blocks.get(2)?.result).toMatchObject(stopped)
     expect(lab.session.stopRepeating()).toBe(0)
@@ -175,7 +175,7 @@ test('a block that is stopped begins no other command, leaves none running, fail
     expect(events.filter(({ type }) => type === 'answer').map(({ command }) => command)).toContain('wait 300s')
     const again = say({ type: 'retry' })
     await vi.waitFor(() => expect(waits()).toBe(true), { timeout: 20_000, interval: 20 })
-    player.say({ type: 'stop' })
+    player.handleInput({ type: 'stop' })
     expect((await again).phase).toMatchObject({ kind: 'failed', at: 2 })
     expect((await enter()).phase).toEqual({ kind: 'ready', at: 4 })
     expect((await enter()).blocks.get(4)?.status).toBe('passed')
@@ -205,7 +205,7 @@ test('a block that is stopped in the moment it begins does nothing', async () =>
   const { lab, player, enter } = await play(labText(block('One', ['> put city Oslo timeout=10s']), 'nodes: 1'))
   try {
     const ended = enter()
-    player.say({ type: 'stop' })
+    player.handleInput({ type: 'stop' })
     expect((await ended).phase).toMatchObject({ kind: 'failed', at: 2 })
     expect(player.state.blocks.get(2)?.steps.map(({ status }) => status)).toEqual(['waiting'])
     expect(lab.run.history.events()).toHaveLength(0)
@@ -221,7 +221,7 @@ test('a block that is stopped in its reset ends with the fresh cluster, so that 
   try {
     const ended = enter()
     await vi.waitFor(() => expect(lab.resetting).toBe(true), { timeout: 20_000, interval: 1 })
-    player.say({ type: 'stop' })
+    player.handleInput({ type: 'stop' })
     expect((await ended).phase).toMatchObject({ kind: 'failed', at: 2 })
     await enter()
     expect((await enter()).blocks.get(4)?.status).toBe('passed')
@@ -347,20 +347,20 @@ test('a task is done when its command is typed in whatever words, or left to the
   try {
     const chosen = ['n3', 'n2'].find((id) => id !== lab.run.summary().leader) ?? ''
     // A wrong attempt is kept from the lab once.
-    expect(player.typed('kill leader')).toBe(true)
+    expect(player.interceptLine('kill leader')).toBe(true)
     expect(player.state.phase.kind).toBe('ready')
     expect(player.state.notice?.lines.join()).toContain('`kill leader` did not run')
-    expect(player.typed('kill leader')).toBe(false)
-    expect(player.typed(`kill ${chosen}`)).toBe(true)
+    expect(player.interceptLine('kill leader')).toBe(false)
+    expect(player.interceptLine(`kill ${chosen}`)).toBe(true)
     await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
     expect(lab.run.last).toEqual([chosen])
-    expect(player.typed('status')).toBe(false)
+    expect(player.interceptLine('status')).toBe(false)
     expect(player.state).toMatchObject({ phase: { shown: false }, notice: null })
-    expect(player.typed('restart all')).toBe(true)
+    expect(player.interceptLine('restart all')).toBe(true)
     expect(player.state).toMatchObject({ phase: { shown: false }, notice: { tone: 'warn' } })
-    player.goOn()
+    player.advance()
     expect(player.state).toMatchObject({ phase: { shown: true }, notice: null })
-    player.goOn()
+    player.advance()
     await player.settled()
     expect(player.state.phase).toEqual({ kind: 'ready', at: 3 })
     expect(player.state.meddled).toEqual([])
@@ -386,7 +386,7 @@ test('a leader that the lesson has named and the student has killed comes back o
 test('a step that fails names what the student did at its task', async () => {
   const { lab, player, enter } = await play(labText(block('One', ['> # you: Kill n1.', '> kill n1', '> expect failed = 1']), 'nodes: 3'))
   try {
-    player.goOn()
+    player.advance()
     await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
     await must(lab, 'kill n2')
     expect(await enter()).toMatchObject({ phase: { kind: 'failed' }, meddled: ['killed n2'] })
@@ -410,9 +410,9 @@ test('a step that fails names the student’s writes, and not the reads', async 
 test('a task can be stopped, as every step', async () => {
   const { lab, player } = await play(labText(block('One', ['> get a', '> # you: Kill n1.', '> kill n1']), 'nodes: 1'))
   try {
-    player.goOn()
+    player.advance()
     await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
-    player.say({ type: 'stop' })
+    player.handleInput({ type: 'stop' })
     await player.settled()
     expect(player.state.phase).toMatchObject({ kind: 'failed', at: 2 })
     expect(lab.run.summary().leader).toBe('n1')

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest'
 import type { Stream } from '../../src/machine/contract.ts'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import type { Mode } from '../../src/modes/mode.ts'
 import { findMode } from '../../src/modes/registry.ts'
 import type { NodeCore } from '../../src/node/core.ts'
@@ -24,7 +24,7 @@ type Settings = Readonly<Record<string, string>>
 type Told = ReadonlyMap<string, number>
 
 function nodeOf(mode: Mode, settings: Settings, incarnation: number): NodeCore {
-  const random = seeded(`n1/${incarnation}`)
+  const random = seededRandom(`n1/${incarnation}`)
   const machine = mode.createNode({ id: 'n1', members: ['n1'], settings, bug: 'none', random })
   return makeCore('n1', machine, { incarnation, segmentBytes: SEGMENT_BYTES })
 }
@@ -64,9 +64,9 @@ interface Run {
 /** One client writes so many values, each when the one before is acknowledged. `cut` is asked at every place where the power may go. */
 function record(mode: Mode, settings: Settings, writes: number, cut: (stored: Stored, told: Told) => void): Run {
   const node = nodeOf(mode, settings, 1)
-  const machine = mode.createClient({ id: 'c1', nodes: ['n1'], settings, random: seeded('c1') })
+  const machine = mode.createClient({ id: 'c1', nodes: ['n1'], settings, random: seededRandom('c1') })
   const client = makeCore('c1', machine, { durable: false })
-  const disk = new SimDisk(seeded('disk'), seeded('drops'))
+  const disk = new SimDisk(seededRandom('disk'), seededRandom('drops'))
   const told = new Map<string, number>()
   let [cuts, dropCuts, asked] = [0, 0, 0]
   const check = (stored: Stored): void => {

@@ -11,11 +11,11 @@ const MINUTES = Number(process.env.SPLITBRAIN_LEVEL_MINUTES ?? 0)
 const NODES = 5
 const PUTS_A_SECOND = 150
 /** What grows in a straight line is half as large again in the last third as in the one before. */
-const MOST_GROWTH = 1.2
+const MAX_GROWTH = 1.2
 /** Memory does not begin at 0. At 150 puts a second, this is 45 bytes for each put of 20 minutes. */
-const MOST_MEMORY_GROWTH_BYTES = 8e6
+const MAX_MEMORY_GROWTH_BYTES = 8e6
 /** Nor does the time of a restart. As a part of a restart in the idle cluster. */
-const MOST_RESTART_GROWTH = 0.15
+const MAX_RESTART_GROWTH = 0.15
 /** Nearly as many as a log has before a snapshot. */
 const IDLE_PUTS = 15_000
 
@@ -109,10 +109,10 @@ function stillGrowing(readings: readonly Reading[]): readonly string[] {
   const most = (some: readonly Reading[], name: keyof Reading): number => Math.max(...some.map((one) => one[name]))
   const restart = (some: readonly Reading[]): number => median(some.map((one) => one.restartMs / one.idleRestartMs))
   const isLevel = {
-    entries: most(last, 'entries') <= most(before, 'entries') * MOST_GROWTH,
-    diskBytes: most(last, 'diskBytes') <= most(before, 'diskBytes') * MOST_GROWTH,
-    residentBytes: most(last, 'residentBytes') <= most(before, 'residentBytes') + MOST_MEMORY_GROWTH_BYTES,
-    restartMs: restart(last) <= restart(before) + MOST_RESTART_GROWTH,
+    entries: most(last, 'entries') <= most(before, 'entries') * MAX_GROWTH,
+    diskBytes: most(last, 'diskBytes') <= most(before, 'diskBytes') * MAX_GROWTH,
+    residentBytes: most(last, 'residentBytes') <= most(before, 'residentBytes') + MAX_MEMORY_GROWTH_BYTES,
+    restartMs: restart(last) <= restart(before) + MAX_RESTART_GROWTH,
   }
   return Object.entries(isLevel).flatMap(([name, level]) => (level ? [] : [name]))
 }

@@ -13,11 +13,11 @@ const CHAOS_S = 15
 const KEEP_TAIL = 100
 const SNAPSHOT_AFTER = 2_000
 /** A snapshot is written while more entries come. */
-const MOST_ENTRIES = 2 * SNAPSHOT_AFTER
+const MAX_ENTRIES = 2 * SNAPSHOT_AFTER
 /** One full segment of the log, and room for the next and for snapshots. Only a run of more than 20 minutes writes so much. */
-const MOST_DISK_BYTES = 2 * SEGMENT_BYTES
+const MAX_DISK_BYTES = 2 * SEGMENT_BYTES
 /** However long it runs. An idle server has 53 MB, and the garbage collector lets a busy one grow to about 80. */
-const MOST_RESIDENT_BYTES = 100e6
+const MAX_RESIDENT_BYTES = 100e6
 
 /** The most that any server has at the end of a round. */
 interface Held {
@@ -55,9 +55,9 @@ test(`${MINUTES} minutes with everything on: linearizable, nothing lost, memory 
   expect(seen.odd).toEqual([])
   for (const kind of KINDS) expect(seen.confirmed.get(kind) ?? 0, `${kind} happened`).toBeGreaterThanOrEqual(MINUTES)
   expect(seen.installed).toBeGreaterThanOrEqual(MINUTES)
-  expect(most(rounds).entries).toBeLessThan(MOST_ENTRIES)
-  expect(most(rounds).diskBytes).toBeLessThan(MOST_DISK_BYTES)
-  expect(most(rounds).residentBytes).toBeLessThan(MOST_RESIDENT_BYTES)
+  expect(most(rounds).entries).toBeLessThan(MAX_ENTRIES)
+  expect(most(rounds).diskBytes).toBeLessThan(MAX_DISK_BYTES)
+  expect(most(rounds).residentBytes).toBeLessThan(MAX_RESIDENT_BYTES)
 })
 
 async function chaos(lab: LabHandle): Promise<void> {

@@ -11,7 +11,7 @@ test('observed health follows one death, then two, then a return; predicted agre
   const health = await watch(real, events)
   await until('healthy', () => health.observed.state === 'healthy')
   // Health that ends with its first answers lasted no time: let everybody answer once more.
-  health.changed()
+  health.onFaultsChanged()
   await until('healthy still', () => health.healthy)
   expect(health.predicted).toMatchObject({ state: 'healthy', uncertain: false })
   await cluster.kill(['n1'])
@@ -22,9 +22,9 @@ test('observed health follows one death, then two, then a return; predicted agre
   expect(health.predicted.state).toBe('unhealthy')
   await cluster.wake(['n2'])
   await cluster.restart(['n1'])
-  health.changed()
+  health.onFaultsChanged()
   await until('healthy again', () => health.healthy)
-  expect(health.ribbon.all.map(({ state }) => state).filter((state) => state !== 'degraded')).toEqual([
+  expect(health.timeline.all.map(({ state }) => state).filter((state) => state !== 'degraded')).toEqual([
     'unhealthy',
     'healthy',
     'unhealthy',

@@ -1,24 +1,24 @@
 /** Known-bad variants of Raft turn the lab's own rows red, and only broken rules are red: on nodes under virtual time, judged as the lab judges. */
 import { describe, expect, test } from 'vitest'
 import type { HistoryEvent } from '../../src/history/types.ts'
-import { LiveVerdict } from '../../src/lab/samples/live-verdict.ts'
+import { IncrementalChecker } from '../../src/lab/samples/live-verdict.ts'
 import type { EndpointId, OperationResult } from '../../src/machine/contract.ts'
 import { dynamo } from '../../src/modes/dynamo/dynamo.ts'
 import type { InvariantRow } from '../../src/modes/face.ts'
 import { raft } from '../../src/modes/raft/raft.ts'
-import { Recorder } from '../../src/sim/recorder.ts'
-import { drawTrial } from '../../src/sim/trials.ts'
+import { SimHistoryRecorder } from '../../src/sim/recorder.ts'
+import { drawSimTest } from '../../src/sim/trials.ts'
 import { judgeOf, liveRows } from '../lab/samples/simulated-rows.ts'
 import { Cluster } from '../modes/raft/harness.ts'
 import { PAPER } from '../modes/raft/watched.ts'
 
 /** More than half of them suffice. */
-const MOST_SEEDS = 10
+const MAX_SEEDS = 10
 
 /** Three nodes, and clients who ask one after the other. */
 class Asked {
   readonly cluster: Cluster
-  readonly #recorder = new Recorder()
+  readonly #recorder = new SimHistoryRecorder()
 
   constructor(bug: string) {
     this.cluster = new Cluster({ nodes: 3, bug, settings: PAPER, latencyMs: 1 })
@@ -41,13 +41,13 @@ class Asked {
 
 async function verdictOf(history: readonly HistoryEvent[]): Promise<InvariantRow> {
   let nowMs = 0
-  const live = new LiveVerdict(
+  const live = new IncrementalChecker(
     'linearizable',
     judgeOf(() => history),
     () => nowMs,
   )
   nowMs = 60_000
-  await live.look({ path: 'history.jsonl', bytes: 1, events: history.length })
+  await live.poll({ path: 'history.jsonl', bytes: 1, events: history.length })
   return live.row
 }
 
@@ -100,7 +100,7 @@ describe('linearizable so far', () => {
 describe('under the shared faults of the simulator', () => {
   test('a node that refuses to cut what is committed ends, and that is red', async () => {
     const ended: InvariantRow[] = []
-    for (let seed = 0; seed < MOST_SEEDS && ended.length === 0; seed++) {
+    for (let seed = 0; seed < MAX_SEEDS && ended.length === 0; seed++) {
       const rows = await liveRows({ mode: raft, seed, bug: 'truncate-always' })
       const red = rows.filter(({ name, holds }) => name === 'no server crashes on its own' && holds === false)
       // Under some seeds another assertion is the first to see it.
@@ -110,7 +110,7 @@ describe('under the shared faults of the simulator', () => {
   })
 
   test('sound nodes keep every rule, and every rule had something to judge', async () => {
-    const several = Array.from({ length: MOST_SEEDS }, (_, seed) => seed).filter((seed) => drawTrial(raft, seed).scenario.nodes.length > 2)
+    const several = Array.from({ length: MAX_SEEDS }, (_, seed) => seed).filter((seed) => drawSimTest(raft, seed).scenario.nodes.length > 2)
     for (const [mode, seed, count] of [...several.slice(0, 4).map((seed) => [raft, seed, 8] as const), [dynamo, 1, 7] as const]) {
       const rows = await liveRows({ mode, seed, bug: 'none' })
       expect(rows.filter(({ holds }) => holds !== true)).toEqual([])

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { pageOfRun } from '../../src/report/page/fitted.ts'
+import { renderPageWithinLimit } from '../../src/report/page/fitted.ts'
 import { readRecording } from '../../src/report/recording/recording.ts'
 import { openSmall, say } from '../lab/real-lab.ts'
 import { block, labText, run } from '../lab/runner.ts'
@@ -48,7 +48,7 @@ describe('a lab', () => {
     if (folder === null) return
     const [earlier] = ran.suite().earlier ?? []
     expect(earlier).toBeDefined()
-    expect(await pageOfRun(earlier ?? '')).toContain('A test (before a reset)')
+    expect(await renderPageWithinLimit(earlier ?? '')).toContain('A test (before a reset)')
     expect(readFileSync(join(folder, 'lab.md'), 'utf8')).toBe(text)
     expect(resultIn(folder)).toMatchObject({
       format: 1,
@@ -58,9 +58,9 @@ describe('a lab', () => {
       cases: [{ heading: 'One' }, { heading: 'Two' }],
     })
     expect(existsSync(join(folder, 'report.html'))).toBe(false)
-    const page = await pageOfRun(folder)
+    const page = await renderPageWithinLimit(folder)
     expect(page).toContain('put city Bergen')
     expect(page).toContain('A reset brought a fresh cluster')
-    expect(await pageOfRun(folder)).toBe(page)
+    expect(await renderPageWithinLimit(folder)).toBe(page)
   })
 })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { pageOfRun } from '../../src/report/page/fitted.ts'
+import { renderPageWithinLimit } from '../../src/report/page/fitted.ts'
 import { wholeRun } from '../report/whole-run.ts'
 
 const PLACES = [
@@ -28,7 +28,7 @@ opened(name, () => {
 
   beforeAll(async () => {
     if (program === undefined) throw new Error('no Chromium here; apt-get install chromium, or name one in CHROMIUM')
-    writeFileSync(file, await pageOfRun(wholeRun()))
+    writeFileSync(file, await renderPageWithinLimit(wholeRun()))
     browser = await chromium.launch({ executablePath: program, args: ['--no-sandbox'] })
   })
   afterAll(async () => {

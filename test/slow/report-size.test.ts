@@ -1,11 +1,11 @@
 /** The pages of runs as long as one gets. */
 import { expect, it } from 'vitest'
-import { LARGEST_PAGE, pageOfRun } from '../../src/report/page/fitted.ts'
+import { MAX_PAGE_BYTES, renderPageWithinLimit } from '../../src/report/page/fitted.ts'
 import { longRun } from '../report/long-run.ts'
 
 it.each([5, 30])('%i minutes under load fit into a megabyte, with the whole violation and a word on what is not drawn', async (minutes) => {
-  const text = await pageOfRun(longRun(minutes))
-  expect(Buffer.byteLength(text)).toBeLessThan(LARGEST_PAGE)
+  const text = await renderPageWithinLimit(longRun(minutes))
+  expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
   expect(text).toMatch(/Drawn: \d+ of \d+ messages/)
   expect(text).toMatch(/\d+ more operations were asked in this time/)
   expect(text).toMatch(/Not shown: \d+ more moments/)

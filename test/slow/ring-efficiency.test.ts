@@ -1,17 +1,17 @@
 /** The figures of the paper and of the rings people compare it with, reproduced from the ring that the nodes use. */
 import { describe, expect, it } from 'vitest'
-import { buildRing, type RingOptions, type WholeRing } from '../../src/modes/dynamo/ring/build.ts'
+import { buildRing, type PartitionedRing, type RingOptions } from '../../src/modes/dynamo/ring/build.ts'
 import { balanceOf, loadsOf } from '../../src/modes/dynamo/ring/efficiency.ts'
-import type { Change } from '../../src/modes/dynamo/ring/ring.ts'
+import type { RingChange } from '../../src/modes/dynamo/ring/ring.ts'
 
-function founders(count: number, first = 1): readonly Change[] {
-  return Array.from({ length: count }, (_, i): Change => {
+function founders(count: number, first = 1): readonly RingChange[] {
+  return Array.from({ length: count }, (_, i): RingChange => {
     const node = `n${first + i}`
     return { kind: 'join', node, at: 0, by: node }
   })
 }
 
-function ring(history: readonly Change[], options: Partial<RingOptions>): WholeRing {
+function ring(history: readonly RingChange[], options: Partial<RingOptions>): PartitionedRing {
   return buildRing(history, { strategy: 1, partitions: 64, tokens: 16, n: 3, racks: new Map(), ...options }, { distinct: true })
 }
 
@@ -20,8 +20,8 @@ function mean(trials: number, of: (trial: number) => number): number {
 }
 
 /** The fraction of these keys whose first home is another one in the other ring. */
-function movedFraction(before: WholeRing, after: WholeRing, keys: readonly string[]): number {
-  const owner = (ring: WholeRing, key: string): string | null => ring.ownerOf(ring.partitionOf(key))
+function movedFraction(before: PartitionedRing, after: PartitionedRing, keys: readonly string[]): number {
+  const owner = (ring: PartitionedRing, key: string): string | null => ring.ownerOf(ring.partitionOf(key))
   return keys.filter((key) => owner(before, key) !== owner(after, key)).length / keys.length
 }
 
@@ -52,7 +52,7 @@ describe('Figure 8: efficiency against metadata, S = 30, N = 3, within 0.03', ()
       // However many tokens there are, strategy 2 deals only Q = 1000 partitions: its spread does not shrink.
       const trials = i === 1 ? Math.max(10, many) : many
       const found = mean(trials, (trial) => {
-        const { efficiency, metadata } = balanceOf(ring(founders(NODES, 1 + trial * NODES), options))
+        const { efficiency, tokenCount: metadata } = balanceOf(ring(founders(NODES, 1 + trial * NODES), options))
         expect(metadata).toBe(units)
         return efficiency
       })
@@ -62,7 +62,7 @@ describe('Figure 8: efficiency against metadata, S = 30, N = 3, within 0.03', ()
 
   it('a deal that is not random would have no loss: the check is not blind', () => {
     const dealt = ring(founders(NODES), { strategy: 3, partitions: 960 })
-    const even: WholeRing = { ...dealt, homes: (p) => [0, 1, 2].map((k) => `n${1 + ((p + k) % NODES)}`) }
+    const even: PartitionedRing = { ...dealt, replicasOf: (p) => [0, 1, 2].map((k) => `n${1 + ((p + k) % NODES)}`) }
     expect(balanceOf(even).efficiency).toBeCloseTo(1, 9)
     expect(balanceOf(dealt).efficiency).toBeLessThan(0.97)
   })
@@ -96,7 +96,7 @@ describe('what a join moves', () => {
       const options: Partial<RingOptions> = { strategy, tokens: 128, partitions: strategy === 2 ? 1_000 : 128 * nodes, n: 1 }
       const moved = mean(4, (trial) => {
         const before = founders(nodes, 1 + trial * 20)
-        const joined: Change = { kind: 'join', node: `n${500 + trial}`, at: 1, by: 'n1' }
+        const joined: RingChange = { kind: 'join', node: `n${500 + trial}`, at: 1, by: 'n1' }
         return movedFraction(ring(before, options), ring([...before, joined], options), keys)
       })
       expect(Math.abs(moved - 1 / (nodes + 1)), `strategy ${strategy}: ${moved}`).toBeLessThan(0.05)

@@ -5,40 +5,40 @@
  */
 import { describe, expect, test } from 'vitest'
 import { SECOND } from '../../src/machine/time.ts'
-import { leaderAmong } from '../../src/sim/directed/raft.ts'
+import { waitForLeaderAmong } from '../../src/sim/directed/raft.ts'
 import { ShardScene } from '../../src/sim/directed/sharded-scene.ts'
-import type { Endpoint } from '../../src/sim/endpoint.ts'
-import { CALM } from '../../src/sim/network.ts'
+import type { SimEndpoint } from '../../src/sim/endpoint.ts'
+import { FAULT_FREE_NETWORK } from '../../src/sim/network.ts'
 
 /** One for each part, since a number stands for itself. */
 const KEYS = Array.from({ length: 12 }, (_, i) => String(i))
-const LOSSY = { ...CALM, loss: 0.1, duplicate: 0.05, jitterUs: 5_000 }
+const LOSSY = { ...FAULT_FREE_NETWORK, loss: 0.1, duplicate: 0.05, jitterUs: 5_000 }
 const ONE_GROUP = { placement: 'mod', groups: '1' }
 const TWO_GROUPS = { placement: 'mod', groups: '2' }
 
-function filled(seed: number, settings: Readonly<Record<string, string>>, network = CALM): ShardScene {
+function filled(seed: number, settings: Readonly<Record<string, string>>, network = FAULT_FREE_NETWORK): ShardScene {
   const scene = new ShardScene(seed, { settings, network })
   for (const key of KEYS) ok(scene, 'put', key, `v${key}`)
   return scene
 }
 
 function ok(scene: ShardScene, f: string, key: string, value: string | null = null): void {
-  expect(scene.ask('c1', f, key, value), `${f} ${key}`).toMatchObject({ outcome: 'ok' })
+  expect(scene.sendAndWait('c1', f, key, value), `${f} ${key}`).toMatchObject({ outcome: 'ok' })
 }
 
 function mustHaveAll(scene: ShardScene, keys = KEYS, client = 'c1'): void {
-  expect(keys.map((key) => scene.ask(client, 'get', key, null).value)).toEqual(keys.map((key) => `v${key}`))
+  expect(keys.map((key) => scene.sendAndWait(client, 'get', key, null).value)).toEqual(keys.map((key) => `v${key}`))
 }
 
 function keysOf(scene: ShardScene, group: string): readonly string[] {
-  return KEYS.filter((key) => scene.place(key).group === group)
+  return KEYS.filter((key) => scene.locate(key).group === group)
 }
 
-function crash({ world }: ShardScene, endpoints: readonly Endpoint[]): void {
+function crash({ world }: ShardScene, endpoints: readonly SimEndpoint[]): void {
   for (const one of endpoints) world.crash(one, false)
 }
 
-function restart({ world }: ShardScene, endpoints: readonly Endpoint[]): void {
+function restart({ world }: ShardScene, endpoints: readonly SimEndpoint[]): void {
   for (const one of endpoints) world.restart(one)
 }
 
@@ -52,7 +52,7 @@ describe('the map', () => {
     const scene = filled(2, ONE_GROUP)
     ok(scene, 'grow', 'g2')
     expect([keysOf(scene, 'g1').length, keysOf(scene, 'g2').length]).toEqual([6, 6])
-    const { part } = scene.place('0')
+    const { part } = scene.locate('0')
     ok(scene, 'move', part, 'g2')
     expect(keysOf(scene, 'g2')).toHaveLength(7)
     ok(scene, 'drain', 'g1')
@@ -80,7 +80,7 @@ describe('the map', () => {
 describe('groups that serve', () => {
   test('StaticOneShardGroup; single group, basic', () => {
     const scene = filled(11, ONE_GROUP)
-    scene.world.network.cut('c1', leaderAmong(scene.world, scene.nodesOf('g1')).id)
+    scene.world.network.cut('c1', waitForLeaderAmong(scene.world, scene.nodesOf('g1')).id)
     mustHaveAll(scene)
   })
 
@@ -89,9 +89,9 @@ describe('groups that serve', () => {
     ok(scene, 'grow', 'g2')
     const moved = keysOf(scene, 'g2')
     expect(moved).toHaveLength(6)
-    const old = leaderAmong(scene.world, scene.nodesOf('g1'))
+    const old = waitForLeaderAmong(scene.world, scene.nodesOf('g1'))
     for (const key of moved) {
-      expect(scene.ask('c2', 'get', key, null, { via: old.id })).toMatchObject({ outcome: 'fail', code: 'moved' })
+      expect(scene.sendAndWait('c2', 'get', key, null, { via: old.id })).toMatchObject({ outcome: 'fail', code: 'moved' })
       expect(old.inspect({ what: 'peek', key })).toMatchObject({ value: null })
     }
     mustHaveAll(scene)
@@ -116,14 +116,14 @@ describe('groups that serve', () => {
     const scene = filled(15, ONE_GROUP)
     const { world } = scene
     crash(scene, scene.nodesOf('g2'))
-    const join = scene.begin('c2', 'grow', 'g2', null)
-    scene.until('a part waits for the dead group', () => scene.ask('c3', 'get', '1', null).outcome !== 'ok')
+    const join = scene.send('c2', 'grow', 'g2', null)
+    scene.until('a part waits for the dead group', () => scene.sendAndWait('c3', 'get', '1', null).outcome !== 'ok')
     const before = world.now()
     const still = KEYS.filter((key) => key !== '1')
     mustHaveAll(scene, still)
     expect(world.now() - before).toBeLessThan(SECOND)
     restart(scene, scene.nodesOf('g2'))
-    scene.until('the order is answered', () => scene.answered(join))
+    scene.until('the order is answered', () => scene.hasResult(join))
     mustHaveAll(scene)
   })
 
@@ -143,7 +143,7 @@ describe('groups that serve', () => {
 })
 
 describe.each([
-  ['Reliable', CALM],
+  ['Reliable', FAULT_FREE_NETWORK],
   ['Unreliable', LOSSY],
 ])('%s', (_name, network) => {
   test('ManyJoinLeave, OneConcurrentClerk, ManyConcurrentClerk; repeated shard movement', () => {
@@ -156,11 +156,11 @@ describe.each([
       ['drain', 'g2'],
     ]
     for (const [i, [f, group]] of orders.entries()) {
-      const appends = clerks.map((client) => scene.begin(client, 'append', '7', `;${client}.${i}`))
-      scene.until(`${f} ${group} is done`, () => scene.ask('c1', f, group, null).outcome === 'ok')
-      scene.until('the writes are answered', () => appends.every((id) => scene.answered(id)))
+      const appends = clerks.map((client) => scene.send(client, 'append', '7', `;${client}.${i}`))
+      scene.until(`${f} ${group} is done`, () => scene.sendAndWait('c1', f, group, null).outcome === 'ok')
+      scene.until('the writes are answered', () => appends.every((id) => scene.hasResult(id)))
     }
-    const [first, ...added] = String(scene.ask('c5', 'get', '7', null).value).split(';')
+    const [first, ...added] = String(scene.sendAndWait('c5', 'get', '7', null).value).split(';')
     expect([first, ...added.sort()]).toEqual(['v7', ...clerks.flatMap((client) => orders.map((_, i) => `${client}.${i}`))])
     mustHaveAll(
       scene,
@@ -177,7 +177,7 @@ describe('controllers', () => {
       ['drain', 'g1'],
     ] as const) {
       const { version } = scene.map
-      scene.begin('c2', f, group, null)
+      scene.send('c2', f, group, null)
       scene.until('some parts have moved', () => scene.map.version > version + 2)
       crash(scene, [scene.controller])
       restart(scene, [scene.controller])
@@ -190,17 +190,17 @@ describe('controllers', () => {
     const scene = filled(32, { ...ONE_GROUP, controller: 'raft' })
     const { world } = scene
     crash(scene, scene.nodesOf('g2'))
-    scene.begin('c2', 'grow', 'g2', null)
+    scene.send('c2', 'grow', 'g2', null)
     world.runUntil(world.now() + SECOND)
     const old = world.helpers.find((helper) => (helper.inspect({ what: 'status' }) as { role: string }).role === 'controller')
     if (old === undefined) throw new Error('no controller leads')
-    world.sleep(old)
+    world.pause(old)
     restart(scene, scene.nodesOf('g2'))
     const next = world.helpers.filter((helper) => helper !== old)
-    const mapOf = (helper: Endpoint): string => JSON.stringify((helper.inspect({ what: 'status' }) as { map: unknown }).map)
+    const mapOf = (helper: SimEndpoint): string => JSON.stringify((helper.inspect({ what: 'status' }) as { map: unknown }).map)
     scene.until('another one has moved the parts', () => next.some((helper) => mapOf(helper).split('"g2"').length === 8))
     ok(scene, 'put', '1', 'v1')
-    world.wake(old)
+    world.resume(old)
     world.runUntil(world.now() + 2 * SECOND)
     mustHaveAll(scene)
   })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { raft } from '../../src/modes/raft/raft.ts'
-import { exitCode, parseSeeds, runSimCommand } from '../../src/sim/command.ts'
+import { parseSeeds, runSimCommand, simExitCode } from '../../src/sim/command.ts'
 import { runSeeds } from '../../src/sim/runner.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 
@@ -54,9 +54,9 @@ describe('splitbrain sim', () => {
 
   test('one history that no checker could decide exits 4; a few thin seeds do not, many do', () => {
     const summary = { done: 100, invalid: [], thin: [], unknown: [] }
-    expect(exitCode({ ...summary, unknown: [7] })).toBe(4)
-    expect(exitCode({ ...summary, thin: [1, 2, 3, 4, 5] })).toBe(0)
-    expect(exitCode({ ...summary, thin: [1, 2, 3, 4, 5, 6] })).toBe(4)
+    expect(simExitCode({ ...summary, unknown: [7] })).toBe(4)
+    expect(simExitCode({ ...summary, thin: [1, 2, 3, 4, 5] })).toBe(0)
+    expect(simExitCode({ ...summary, thin: [1, 2, 3, 4, 5, 6] })).toBe(4)
   })
 
   test('a violation exits 1 with its rows, its reason and the line that shows it again', async () => {

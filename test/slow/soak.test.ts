@@ -2,14 +2,14 @@ import { expect, test } from 'vitest'
 import { acknowledged, KINDS, lastIndex, metricRow, must, openBuilt, watchEvents } from './soak.ts'
 
 /** What the log of a node may cost in resident memory. */
-const MOST_BYTES_AN_ENTRY = 400
+const MAX_BYTES_AN_ENTRY = 400
 /** Enough that a hidden kilobyte an entry would stand far above that. */
 const ENTRIES = 60_000
 const LIMIT_S = 300
 
 const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length
 
-test(`${ENTRIES} entries cost a node at most ${MOST_BYTES_AN_ENTRY} bytes each`, async () => {
+test(`${ENTRIES} entries cost a node at most ${MAX_BYTES_AN_ENTRY} bytes each`, async () => {
   const lab = await openBuilt({ nodes: 3, seed: 13, settings: { preset: 'fast' } })
   await must(lab, 'load start clients=48 keys=500 rate=max mix=put:100 timeout=10s')
   const before = await reach(ENTRIES / 3)
@@ -18,7 +18,7 @@ test(`${ENTRIES} entries cost a node at most ${MOST_BYTES_AN_ENTRY} bytes each`,
   const growth = after.rss.map((bytes, i) => bytes - (before.rss[i] ?? 0))
   console.log(`${entries} entries; ${growth.map((bytes) => (bytes / entries).toFixed(0)).join(' ')} bytes an entry`)
   expect(entries).toBeGreaterThan(ENTRIES / 3)
-  expect(mean(growth)).toBeLessThan(entries * MOST_BYTES_AN_ENTRY)
+  expect(mean(growth)).toBeLessThan(entries * MAX_BYTES_AN_ENTRY)
 
   /** Waits for that many entries, on a slow machine for less. */
   async function reach(wanted: number): Promise<{ readonly rss: readonly number[]; readonly entries: number }> {

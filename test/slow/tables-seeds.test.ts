@@ -1,7 +1,7 @@
 /** Tables under concurrent updates while servers die and parts move: a row is torn only by a write that is unknown, and the repair loses nothing. */
 import { expect, test } from 'vitest'
 import { MS } from '../../src/machine/time.ts'
-import { cutsOf } from '../../src/modes/sharded/tables/lecture.ts'
+import { fragmentationsOf } from '../../src/modes/sharded/tables/lecture.ts'
 import { ClusterTrial } from '../modes/sharded/tables/cluster-trial.ts'
 
 const SEEDS = [1, 2, 3]
@@ -15,7 +15,7 @@ test.each(['account', 'birthdate', 'user-id'])('cut by %s and with time to wait,
 
 test('with a short timeout rows are torn, only by unknown writes, and repeating those repairs them', () => {
   let torn = 0
-  for (const cut of cutsOf('users'))
+  for (const cut of fragmentationsOf('users'))
     for (const seed of SEEDS) {
       const trial = new ClusterTrial(seed, { cut, timeoutUs: 120 * MS })
       if (trial.verdict() !== 'valid') {

@@ -5,11 +5,11 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { seeded } from '../../src/machine/random.ts'
+import { seededRandom } from '../../src/machine/random.ts'
 import { answers, freshFolder, runBuilt } from '../e2e/run-built.ts'
 
 const TEXT_BYTES = 100_000_000
-const MOST_MB = 512
+const MAX_MB = 512
 /** The functions run in a child process of each server, which notes its own peak memory now and then. */
 const FUNCTIONS = `
 import { appendFileSync } from 'node:fs'
@@ -38,7 +38,7 @@ await c0
 
 /** Words of which some are often there and most are rare, written block by block. Answers how often each one is there. */
 function writeText(path: string): ReadonlyMap<string, number> {
-  const random = seeded('text')
+  const random = seededRandom('text')
   const lines = Array.from({ length: 20_000 }, () =>
     Array.from({ length: 10 }, () => `w${Math.floor(40_000 ** random.next()).toString(36)}`).join(' '),
   )
@@ -71,5 +71,5 @@ test('100 MB, two killed workers, and the same result', async () => {
   expect(memory.length).toBeGreaterThan(10)
   const peaks = readFileSync(join(folder, 'peaks.txt'), 'utf8').trim().split(' ').map(Number)
   console.log(`peak memory: server ${Math.max(...memory)} MB, its task process ${Math.round(Math.max(...peaks))} MB`)
-  expect(Math.max(...memory) + Math.max(...peaks)).toBeLessThan(MOST_MB)
+  expect(Math.max(...memory) + Math.max(...peaks)).toBeLessThan(MAX_MB)
 })

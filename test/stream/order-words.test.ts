@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { MessageRecord } from '../../src/stream/events.ts'
-import { EventBook } from '../../src/stream/happenings.ts'
-import { tellOrder } from '../../src/stream/order-words.ts'
+import { StampedEventIndex } from '../../src/stream/happenings.ts'
+import { explainCausalOrder } from '../../src/stream/order-words.ts'
 
 const sent = (atMs: number, from: string, to: string, stamp: string, fate = 'passed'): MessageRecord => [
   atMs * 1e3,
@@ -14,10 +14,10 @@ const sent = (atMs: number, from: string, to: string, stamp: string, fate = 'pas
 ]
 
 function told(records: readonly MessageRecord[], first: string, second: string): string {
-  const book = new EventBook()
-  book.hear({ time: 0, type: 'messages', records, left: 0 })
+  const book = new StampedEventIndex()
+  book.add({ time: 0, type: 'messages', records, left: 0 })
   const [a, b] = [book.find(first), book.find(second)]
-  return a === null || b === null ? 'not recorded' : tellOrder(a, b, book.all()).text
+  return a === null || b === null ? 'not recorded' : explainCausalOrder(a, b, book.all()).text
 }
 
 const records = [

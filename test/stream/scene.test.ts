@@ -1,16 +1,16 @@
 /** The picture as a function of the events: what each does to it, what it leaves as it was, and that nothing in it grows without end. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Ribbon } from '../../src/cluster/ribbon.ts'
+import { HealthTimeline } from '../../src/cluster/ribbon.ts'
 import type { LabEvent } from '../../src/history/types.ts'
 import type { LogStrip } from '../../src/modes/face.ts'
-import { eventIn } from '../../src/stream/event-shape.ts'
-import type { NodeFace } from '../../src/stream/events.ts'
+import { validateEvent } from '../../src/stream/event-shape.ts'
+import type { SampledStatusRow } from '../../src/stream/events.ts'
 import { emptyScene, reduceScene, type Scene } from '../../src/stream/scene.ts'
 
 const SECOND = 1e9
 
-function face(id: string, more: Partial<NodeFace> = {}): NodeFace {
+function face(id: string, more: Partial<SampledStatusRow> = {}): SampledStatusRow {
   return {
     id,
     state: 'live',
@@ -34,7 +34,7 @@ function sceneOf(...events: readonly LabEvent[]): Scene {
   return events.reduce(reduceScene, emptyScene('raft', ['n1', 'n2', 'n3']))
 }
 
-const faces = (time: number, ids: readonly string[], ...changed: readonly NodeFace[]): LabEvent =>
+const faces = (time: number, ids: readonly string[], ...changed: readonly SampledStatusRow[]): LabEvent =>
   event(time, 'faces', { ids, faces: changed })
 
 describe('nodes', () => {
@@ -130,7 +130,7 @@ describe('health', () => {
     const changes = fc.array(fc.tuple(fc.constantFrom('healthy', 'degraded', 'unhealthy'), fc.nat(3_000), fc.nat(5_000)), { maxLength: 40 })
     fc.assert(
       fc.property(changes, (pushed) => {
-        const ribbon = new Ribbon()
+        const ribbon = new HealthTimeline()
         ribbon.push('unhealthy', 5)
         let scene = sceneOf(
           event(6, 'started', {
@@ -298,8 +298,8 @@ describe('messages', () => {
   })
 
   test('a count of what was left out that is no number is not believed', () => {
-    const traffic = (left: unknown) => eventIn({ time: 1, type: 'traffic', ms: 1_000, links: [], left })
-    const messages = (left: unknown) => eventIn({ time: 1, type: 'messages', records: [], left })
+    const traffic = (left: unknown) => validateEvent({ time: 1, type: 'traffic', ms: 1_000, links: [], left })
+    const messages = (left: unknown) => validateEvent({ time: 1, type: 'messages', records: [], left })
     expect([traffic('5'), messages('5'), messages(undefined)]).toEqual([null, null, null])
     expect([traffic(undefined), traffic(5), messages(0)]).not.toContain(null)
   })

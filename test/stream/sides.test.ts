@@ -1,9 +1,9 @@
 /** Who stands together: cuts, one-way cuts, and meshes in which not everybody reaches everybody. */
 import { expect, test } from 'vitest'
-import { BentLinks } from '../../src/lab/samples/bent-links.ts'
+import { LinkFaultSampler } from '../../src/lab/samples/bent-links.ts'
 import { nodeIds } from '../../src/machine/ids.ts'
 import { NetworkPlan } from '../../src/net/plan.ts'
-import { type Side, sidesOf } from '../../src/stream/sides.ts'
+import { type NetworkSide, networkSidesOf } from '../../src/stream/sides.ts'
 
 function plan(nodes: number, ...more: readonly string[]): NetworkPlan {
   const made = new NetworkPlan()
@@ -11,8 +11,8 @@ function plan(nodes: number, ...more: readonly string[]): NetworkPlan {
   return made
 }
 
-const seen = (made: NetworkPlan) => sidesOf(made.endpoints, new BentLinks().look(made)?.bent ?? [])
-const line = ({ groups, shape }: Side): string => `${shape} ${groups.map((group) => group.join(' ')).join(' - ')}`
+const seen = (made: NetworkPlan) => networkSidesOf(made.endpoints, new LinkFaultSampler().sample(made)?.bent ?? [])
+const line = ({ groups, shape }: NetworkSide): string => `${shape} ${groups.map((group) => group.join(' ')).join(' - ')}`
 
 test('without a cut all stand together, also over slow and lossy links', () => {
   const made = plan(3)
@@ -33,7 +33,7 @@ test('a partition, an isolation, held messages and links that lose everything dr
   made.heal()
   made.hold(['n1'], ['n2', 'n3', 'n4', 'n5'], false)
   expect(seen(made).sides.map(line)).toEqual(['whole n1', 'whole n2 n3 n4 n5'])
-  made.released()
+  made.clearHolds()
   made.link(['n5'], ['n1', 'n2', 'n3', 'n4'], false, { loss: 1 })
   expect(seen(made).sides.map(line)).toEqual(['whole n1 n2 n3 n4', 'whole n5'])
 })
@@ -43,7 +43,7 @@ test('one way is not together, and who still hears the others is named', () => {
   made.cut(['n1'], ['n2', 'n3'], true)
   const { sides } = seen(made)
   expect(sides.map(line)).toEqual(['whole n1', 'whole n2 n3'])
-  expect(sides.map(({ hears }) => hears)).toEqual([['n2', 'n3'], []])
+  expect(sides.map(({ oneWaySenders: hears }) => hears)).toEqual([['n2', 'n3'], []])
 })
 
 test('who reaches two that do not reach each other stands between them', () => {

@@ -2,18 +2,18 @@
 import { PassThrough } from 'node:stream'
 import type { ReadStream, WriteStream } from 'node:tty'
 import { describe, expect, test, vi } from 'vitest'
-import { ASK_GROUND, type Colour, GroundAnswer, isLight, lightByVariable } from '../../src/ui/ground.ts'
-import { Look, styleFromEnvironment, withTheme } from '../../src/ui/look.ts'
+import { BACKGROUND_QUERY, BackgroundReplyParser, isLight, isLightByColorFgBg, type RgbColour } from '../../src/ui/ground.ts'
+import { styleFromEnvironment, TerminalTheme, withTheme } from '../../src/ui/look.ts'
 import { TtyTerminal } from '../../src/ui/terminal.ts'
 
 const WHITE = '\x1b]11;rgb:ffff/ffff/ffff\x07'
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1')
 
-function taken(chunks: readonly string[]): { readonly keys: string; readonly ground: Colour | null } {
-  const answer = new GroundAnswer()
-  let ground: Colour | null = null
+function taken(chunks: readonly string[]): { readonly keys: string; readonly ground: RgbColour | null } {
+  const answer = new BackgroundReplyParser()
+  let ground: RgbColour | null = null
   const keys = chunks.map((chunk) => {
-    const one = answer.take(bytes(chunk))
+    const one = answer.feed(bytes(chunk))
     ground ??= one.ground
     return Buffer.from(one.keys).toString('latin1')
   })
@@ -56,7 +56,7 @@ describe('the theme', () => {
   ] as const)('%s', (_name, ground, light) => expect(isLight(ground)).toBe(light))
 
   test('COLORFGBG counts where it names one of the sixteen', () => {
-    expect(['0;15', '0;default;15', '0;7', '15;0', '15;8', '12;default', '', undefined].map(lightByVariable)).toEqual([
+    expect(['0;15', '0;default;15', '0;7', '15;0', '15;8', '12;default', '', undefined].map(isLightByColorFgBg)).toEqual([
       true,
       true,
       true,
@@ -80,7 +80,7 @@ describe('the theme', () => {
       'dark',
       'sixteen',
     ])
-    const asks = (env: Readonly<Record<string, string>>): boolean => new Look({ TERM: 'xterm', ...env }, {}).wantsGround
+    const asks = (env: Readonly<Record<string, string>>): boolean => new TerminalTheme({ TERM: 'xterm', ...env }, {}).needsBackground
     expect([asks({}), asks({ SPLITBRAIN_THEME: 'light' }), asks({ NO_COLOR: '1' }), asks({ TERM: 'linux' })]).toEqual([
       true,
       false,
@@ -88,8 +88,8 @@ describe('the theme', () => {
       false,
     ])
     expect(styleFromEnvironment(withTheme({ SPLITBRAIN_THEME: 'dark' }, 'light')).palette).toBe('light')
-    const dark = new Look({ SPLITBRAIN_THEME: 'dark' }, {})
-    dark.hear([1, 1, 1])
+    const dark = new TerminalTheme({ SPLITBRAIN_THEME: 'dark' }, {})
+    dark.setBackground([1, 1, 1])
     expect(dark.style.palette).toBe('dark')
   })
 })
@@ -102,7 +102,7 @@ describe('a terminal', () => {
     output.on('data', (data) => {
       written += String(data)
     })
-    const look = new Look({ TERM: 'xterm' }, output)
+    const look = new TerminalTheme({ TERM: 'xterm' }, output)
     const tty = new TtyTerminal(input as unknown as ReadStream, output as unknown as WriteStream, look)
     let typed = ''
     const type = (keys: Uint8Array): void => {
@@ -122,10 +122,10 @@ describe('a terminal', () => {
     expect(handlers.resize).toHaveBeenCalledOnce()
     tty.stop()
     tty.start(handlers)
-    expect(written().split(ASK_GROUND)).toHaveLength(2)
+    expect(written().split(BACKGROUND_QUERY)).toHaveLength(2)
     expect(input.raw).toEqual([true, false, true])
     tty.stop()
-    await tty.settle()
+    await tty.drainInput()
   })
 
   test('that is left at once still has its answer taken, before the shell gets the keyboard', async () => {
@@ -134,7 +134,7 @@ describe('a terminal', () => {
     expect(input.raw).toEqual([true])
     input.write(WHITE.slice(0, 9))
     input.write(WHITE.slice(9))
-    await tty.settle()
+    await tty.drainInput()
     expect(input.raw).toEqual([true, false])
     expect(typed()).toBe('')
   })
@@ -149,7 +149,7 @@ describe('a terminal', () => {
   test('that never answers is given back all the same', async () => {
     const { input, tty } = terminal()
     tty.stop()
-    await tty.settle()
+    await tty.drainInput()
     expect(input.raw).toEqual([true, false])
   })
 })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, describe, expect, it } from 'vitest'
 import { stateFolder } from '../../src/lab/run/state-folder.ts'
-import { appendHistory, readHistory } from '../../src/ui/history-file.ts'
+import { appendCommandHistory, readCommandHistory } from '../../src/ui/history-file.ts'
 import { MAX_HISTORY } from '../../src/ui/line-editor.ts'
 import { start } from '../start.ts'
 
@@ -24,10 +24,10 @@ describe('where it stands', () => {
 describe('what it keeps', () => {
   it('adds to what another lab wrote meanwhile, drops repeats, and is for its owner only', () => {
     const file = join(folder, 'deep', 'history')
-    expect(readHistory(file)).toEqual([])
-    expect(appendHistory(file, ['put a 1', 'put a 1'])).toBe(true)
-    expect(appendHistory(file, ['put a 1', 'get a'])).toBe(true)
-    expect(readHistory(file)).toEqual(['put a 1', 'get a'])
+    expect(readCommandHistory(file)).toEqual([])
+    expect(appendCommandHistory(file, ['put a 1', 'put a 1'])).toBe(true)
+    expect(appendCommandHistory(file, ['put a 1', 'get a'])).toBe(true)
+    expect(readCommandHistory(file)).toEqual(['put a 1', 'get a'])
     expect(statSync(file).mode & 0o777).toBe(0o600)
   })
 
@@ -47,19 +47,19 @@ describe('what it keeps', () => {
     const over = labs.map((lab) => once(lab, 'exit'))
     for (const [at, lab] of labs.entries()) lab.send(`put ${at} `)
     await Promise.all(over)
-    expect(new Set(readHistory(file)).size).toBe(800)
+    expect(new Set(readCommandHistory(file)).size).toBe(800)
   })
 
   it('is bounded', () => {
     const file = join(folder, 'long')
     writeFileSync(file, Array.from({ length: 2 * MAX_HISTORY }, (_, at) => `put k ${at}\n`).join(''))
-    appendHistory(file, ['get k'])
+    appendCommandHistory(file, ['get k'])
     expect(readFileSync(file, 'utf8').trimEnd().split('\n')).toHaveLength(MAX_HISTORY)
-    expect(readHistory(file).at(-1)).toBe('get k')
+    expect(readCommandHistory(file).at(-1)).toBe('get k')
   })
 
   it('a place where nothing can be written costs the history, not the lab', () => {
     writeFileSync(join(folder, 'file'), '')
-    expect(appendHistory(join(folder, 'file', 'history'), ['get k'])).toBe(false)
+    expect(appendCommandHistory(join(folder, 'file', 'history'), ['get k'])).toBe(false)
   })
 })

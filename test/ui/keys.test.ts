@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type Key, KeyReader } from '../../src/ui/keys.ts'
+import { type Key, KeyParser } from '../../src/ui/keys.ts'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 function read(...chunks: readonly Uint8Array[]): readonly Key[] {
-  const reader = new KeyReader()
-  return merge([...chunks.flatMap((chunk) => reader.feed(chunk)), ...reader.settle()])
+  const reader = new KeyParser()
+  return merge([...chunks.flatMap((chunk) => reader.feed(chunk)), ...reader.flush()])
 }
 
 /** Neighbouring texts as one: where a text was split says nothing. */
@@ -85,11 +85,11 @@ describe('what a burst holds', () => {
   })
 
   it('a lone escape waits, and settles as the key', () => {
-    const reader = new KeyReader()
+    const reader = new KeyParser()
     expect(reader.feed(bytes('\x1b'))).toEqual([])
-    expect(reader.waiting).toBe(true)
-    expect(reader.settle()).toEqual([named('escape')])
-    expect(reader.waiting).toBe(false)
+    expect(reader.hasPartialSequence).toBe(true)
+    expect(reader.flush()).toEqual([named('escape')])
+    expect(reader.hasPartialSequence).toBe(false)
   })
 })
 

@@ -2,20 +2,20 @@
 import { describe, expect, it } from 'vitest'
 import { titleRows } from '../../src/dashboard/panes/title.ts'
 import type { LabEvent } from '../../src/history/types.ts'
-import { pictureOf } from '../../src/lab/attach/snapshot.ts'
-import { axisOf } from '../../src/report/page/axis.ts'
+import { dashboardSceneOf } from '../../src/lab/attach/snapshot.ts'
+import { linearTimeAxis } from '../../src/report/page/axis.ts'
 import { nodeRow } from '../../src/report/page/node-row.ts'
-import { StoryTeller } from '../../src/report/recording/story.ts'
-import { eventIn } from '../../src/stream/event-shape.ts'
+import { EventSummariser } from '../../src/report/recording/story.ts'
+import { validateEvent } from '../../src/stream/event-shape.ts'
 import { emptyScene, reduceScene, type Scene } from '../../src/stream/scene.ts'
-import { summaryLines, tally } from '../../src/ui/prompt-summary.ts'
+import { exitSummaryLines, newSessionCounts } from '../../src/ui/prompt-summary.ts'
 import { landmarksOf } from '../../src/ui/replay/landmarks.ts'
 import { headerRows } from '../../src/ui/screen/panes/header.ts'
-import type { Row } from '../../src/ui/style.ts'
+import type { StyledRow } from '../../src/ui/style.ts'
 import { face, faces } from '../report/run-of.ts'
 
 const style = { colour: false, ascii: false }
-const text = (rows: readonly Row[]): string => rows.map((row) => row.map((span) => span.text).join('')).join('\n')
+const text = (rows: readonly StyledRow[]): string => rows.map((row) => row.map((span) => span.text).join('')).join('\n')
 
 const started = { time: 1, type: 'started', mode: 'primary', nodes: 3, seed: 7, bug: 'none', tolerates: 1 }
 const observed = { state: 'healthy', why: 'all 3 nodes answer', since: 1 }
@@ -37,8 +37,8 @@ function sceneOf(...events: readonly LabEvent[]): Scene {
 function said(begun: LabEvent, leader: string | null): readonly string[] {
   const before = sceneOf(begun)
   const scene = reduceScene(before, leads(leader))
-  const picture = pictureOf(scene, 3)
-  const summary = summaryLines({ tally: tally(0), scene, nowMs: 1, run: null, setup: null, judged: [], again: '' })
+  const picture = dashboardSceneOf(scene, 3)
+  const summary = exitSummaryLines({ tally: newSessionCounts(0), scene, nowMs: 1, run: null, setup: null, judged: [], again: '' })
   const title = titleRows({ hello: null, picture, note: null, silentSeconds: 0, paused: false }, 100, style)
   return [
     text(headerRows({ scene, heldSeconds: null }, 100, style)),
@@ -50,11 +50,11 @@ function said(begun: LabEvent, leader: string | null): readonly string[] {
 
 /** What the page of the run writes into the row of its first node. */
 function laneOf(begun: LabEvent): string {
-  const teller = new StoryTeller(100)
-  for (const event of [begun, faces(0, face('n1', { weight: 'lead', role: 'chief' })), leads('n1')]) teller.hear(event)
-  const story = teller.story()
+  const teller = new EventSummariser(100)
+  for (const event of [begun, faces(0, face('n1', { weight: 'lead', role: 'chief' })), leads('n1')]) teller.onEvent(event)
+  const story = teller.summary()
   const [lane] = story.lanes
-  return lane === undefined ? '' : nodeRow(lane, story, axisOf(0, 9e9)).draw(0).source
+  return lane === undefined ? '' : nodeRow(lane, story, linearTimeAxis(0, 9e9)).draw(0).source
 }
 
 describe('who leads', () => {
@@ -84,7 +84,7 @@ describe('who leads', () => {
   })
 
   it('words that are none are not believed', () => {
-    expect(eventIn({ ...started, led })).not.toBeNull()
-    expect(eventIn({ ...started, led: { lead: 7 } })).toBeNull()
+    expect(validateEvent({ ...started, led })).not.toBeNull()
+    expect(validateEvent({ ...started, led: { lead: 7 } })).toBeNull()
   })
 })

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { wordBefore } from '../../src/ui/edit-buffer.ts'
-import { type Key, KeyReader } from '../../src/ui/keys.ts'
-import { type EditorState, MAX_HISTORY, reduceKeys, startEditor, takeEffects } from '../../src/ui/line-editor.ts'
+import { previousWordStart } from '../../src/ui/edit-buffer.ts'
+import { type Key, KeyParser } from '../../src/ui/keys.ts'
+import { type EditorState, initialEditorState, MAX_HISTORY, reduceKeys, takeEffects } from '../../src/ui/line-editor.ts'
 import { FakeLab } from './fake-lab.ts'
 import { slowdown } from './slowdown.ts'
 
@@ -10,11 +10,11 @@ const lab = new FakeLab()
 const complete = (line: string, cursor: number) => lab.complete(line, cursor)
 
 function keysOf(text: string): readonly Key[] {
-  const reader = new KeyReader()
-  return [...reader.feed(new TextEncoder().encode(text)), ...reader.settle()]
+  const reader = new KeyParser()
+  return [...reader.feed(new TextEncoder().encode(text)), ...reader.flush()]
 }
 
-function type(text: string, start: EditorState = startEditor([])): EditorState {
+function type(text: string, start: EditorState = initialEditorState([])): EditorState {
   return reduceKeys(start, keysOf(text), complete)
 }
 
@@ -74,7 +74,7 @@ describe('editing keys', () => {
     )
     fc.assert(
       fc.property(fc.array(key, { maxLength: 40 }), (keys) => {
-        const { line, cursor } = keys.reduce((state, one) => type(one, state), startEditor(['put a 1', 'get 😀']))
+        const { line, cursor } = keys.reduce((state, one) => type(one, state), initialEditorState(['put a 1', 'get 😀']))
         expect(cursor).toBeGreaterThanOrEqual(0)
         expect(cursor).toBeLessThanOrEqual(line.length)
         expect(line.slice(0, cursor)).not.toMatch(/\p{Surrogate}/u)
@@ -115,7 +115,7 @@ describe('submitting', () => {
 })
 
 describe('history', () => {
-  const past = startEditor(['put a 1', 'get a'])
+  const past = initialEditorState(['put a 1', 'get a'])
 
   it('goes up and down, and gives the unfinished line back', () => {
     expect(type('ki\x1b[A', past).line).toBe('get a')
@@ -128,7 +128,7 @@ describe('history', () => {
   })
 
   it('is bounded, the oldest go', () => {
-    let state = startEditor([])
+    let state = initialEditorState([])
     for (let index = 0; index < MAX_HISTORY + 5; index++) state = type(`put k ${index}\r`, takeEffects(state)[0])
     expect(state.history).toHaveLength(MAX_HISTORY)
     expect(state.history[0]).toBe('put k 5')
@@ -136,7 +136,7 @@ describe('history', () => {
 })
 
 describe('reverse search', () => {
-  const past = startEditor(['put a 1', 'kill n1', 'put b 2', 'get a'])
+  const past = initialEditorState(['put a 1', 'kill n1', 'put b 2', 'get a'])
 
   it('finds the newest match, ctrl-r again an older one, enter runs it', () => {
     expect(type('\x12put', past).line).toBe('put b 2')
@@ -188,7 +188,7 @@ describe('completion', () => {
 })
 
 it('the word before the cursor is found as fast behind a long one', () => {
-  expect(slowdown((letters) => wordBefore(`${'x'.repeat(letters)} y `, letters + 3), 16_000)).toBeLessThan(6)
+  expect(slowdown((letters) => previousWordStart(`${'x'.repeat(letters)} y `, letters + 3), 16_000)).toBeLessThan(6)
 })
 
 describe('ctrl-c and ctrl-d', () => {

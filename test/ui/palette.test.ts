@@ -1,6 +1,6 @@
 /** Every colour of both themes can be read: 4.5 : 1 by WCAG 2 on the grounds that terminals have, badges on their own. */
 import { expect, test } from 'vitest'
-import { type Colour, isLight, luminanceOf } from '../../src/ui/ground.ts'
+import { isLight, luminanceOf, type RgbColour } from '../../src/ui/ground.ts'
 import { palettes } from '../../src/ui/palette.ts'
 
 const LEAST = 4.5
@@ -10,21 +10,21 @@ const GROUNDS = {
   light: ['#ffffff', '#fafafa', '#fdf6e3', '#f0f0f0', '#eeeeee'],
 } as const
 
-function hex(text: string): Colour {
+function hex(text: string): RgbColour {
   const part = (at: number): number => Number.parseInt(text.slice(at, at + 2), 16) / 255
   return [part(1), part(3), part(5)]
 }
 
 /** Of the cube and the greys, which look the same on every terminal (xterm, 256colres.pl). */
-function colourOf(index: number): Colour {
+function colourOf(index: number): RgbColour {
   if (index < 16 || index > 255) throw new RangeError(`colour ${index} looks as the terminal likes`)
-  if (index >= 232) return [0, 0, 0].map(() => (8 + 10 * (index - 232)) / 255) as unknown as Colour
+  if (index >= 232) return [0, 0, 0].map(() => (8 + 10 * (index - 232)) / 255) as unknown as RgbColour
   const step = (value: number): number => (value === 0 ? 0 : 55 + 40 * value) / 255
   const at = index - 16
   return [step(Math.floor(at / 36)), step(Math.floor(at / 6) % 6), step(at % 6)]
 }
 
-function contrast(one: Colour, other: Colour): number {
+function contrast(one: RgbColour, other: RgbColour): number {
   const [low = 0, high = 0] = [luminanceOf(one), luminanceOf(other)].sort((a, b) => a - b)
   return (high + 0.05) / (low + 0.05)
 }

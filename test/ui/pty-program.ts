@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ReadStream, WriteStream } from 'node:tty'
 import { emptyScene } from '../../src/stream/scene.ts'
-import { runSession } from '../../src/ui/session.ts'
+import { runInteractiveSession } from '../../src/ui/session.ts'
 import { FakeLab, ok } from './fake-lab.ts'
 
 // Whoever started the shell does not know the pid of what the shell started.
@@ -16,7 +16,7 @@ const { stdin, stdout } = process as { stdin: ReadStream; stdout: WriteStream }
 if (process.argv[2] === 'throws') setTimeout(() => Promise.reject(new Error('the shim stopped')), 300)
 const opening = (): Promise<FakeLab> =>
   process.argv[2] === 'refused' ? Promise.reject(new Error('no port is free')) : Promise.resolve(lab)
-const { code } = await runSession(opening, {
+const { code } = await runInteractiveSession(opening, {
   input: stdin,
   output: stdout,
   env: process.env,

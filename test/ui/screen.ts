@@ -1,12 +1,12 @@
 /** A terminal of cells, without a process behind it: what the prompt writes, a person would see here. */
 import xterm from '@xterm/headless'
-import type { Size, Terminal, TerminalHandlers } from '../../src/ui/terminal.ts'
+import type { Terminal, TerminalHandlers, TerminalSize } from '../../src/ui/terminal.ts'
 
 /** The cells of an emulator as text; trailing blanks and trailing empty rows dropped. */
 export class Cells {
   readonly emulator: InstanceType<typeof xterm.Terminal>
 
-  constructor(size: Size) {
+  constructor(size: TerminalSize) {
     this.emulator = new xterm.Terminal({ cols: size.columns, rows: size.rows, allowProposedApi: true, scrollback: 1000 })
   }
 
@@ -38,14 +38,14 @@ export class Cells {
 
 export class ScreenTerminal implements Terminal {
   readonly cells: Cells
-  size: Size
+  size: TerminalSize
   ready = true
   started = false
   suspended: (() => void) | null = null
   written = ''
   #handlers: TerminalHandlers | null = null
 
-  constructor(size: Size) {
+  constructor(size: TerminalSize) {
     this.size = size
     this.cells = new Cells(size)
   }
@@ -72,7 +72,7 @@ export class ScreenTerminal implements Terminal {
     this.#handlers?.input(new TextEncoder().encode(text))
   }
 
-  resize(size: Size): void {
+  resize(size: TerminalSize): void {
     this.size = size
     this.cells.emulator.resize(size.columns, size.rows)
     this.#handlers?.resize()

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { BadText, decodeStream, decodeText, encodeText, type StreamOptions } from '../../src/util/text-decoding.ts'
+import { decodeStream, decodeText, encodeText, type StreamOptions, TextDecodingError } from '../../src/util/text-decoding.ts'
 
 const le = (text: string): Buffer => Buffer.from(text, 'utf16le')
 const utf32 = (text: string): Buffer => Buffer.from(Uint32Array.from(text, (sign) => sign.codePointAt(0) ?? 0).buffer)
@@ -74,7 +74,7 @@ describe('what is no text', () => {
       try {
         expect(encodeText(decodeText(bytes, 'windows-1252'))).toEqual(Buffer.from(bytes))
       } catch (error) {
-        if (!(error instanceof BadText)) throw error
+        if (!(error instanceof TextDecodingError)) throw error
       }
     })
     fc.assert(property, { seed: 1, numRuns: 500 })

@@ -1,27 +1,27 @@
-/** `splitbrain labs`: the labs that come with this package. */
+/** `splitbrain labs`: lists the bundled labs. */
 import { resolve } from 'node:path'
-import { labsFolder, shippedName } from '../../lab/suites/shipped-labs.ts'
-import { toType } from '../../to-type.ts'
-import { type Context, line, room } from '../context.ts'
+import { bundledLabName, labsFolder } from '../../lab/suites/shipped-labs.ts'
+import { commandHint } from '../../to-type.ts'
+import { type CliContext, printLine, requireModule } from '../context.ts'
 import type { LabInfo } from '../rooms.ts'
 
-export function infoLines(labs: readonly LabInfo[]): readonly string[] {
+export function formatLabList(labs: readonly LabInfo[]): readonly string[] {
   const width = Math.max(0, ...labs.map((lab) => lab.file.length))
   return labs.map((lab) => `${lab.file.padEnd(width)}  ${lab.title}  [${lab.modes.join(', ')}]`)
 }
 
-/** By the names that `run` knows them by, from any folder. */
-export async function labLines(context: Context): Promise<readonly string[]> {
-  const labs = await room(context, 'listLabs')({ paths: [labsFolder()], stdin: null, tags: [] })
-  const named = labs.map((lab) => ({ ...lab, file: shippedName(resolve(lab.file)) ?? lab.file }))
+/** Lists the bundled labs under the names that `run` accepts in any working directory. */
+export async function bundledLabLines(context: CliContext): Promise<readonly string[]> {
+  const labs = await requireModule(context, 'listLabs')({ paths: [labsFolder()], stdin: null, tags: [] })
+  const named = labs.map((lab) => ({ ...lab, file: bundledLabName(resolve(lab.file)) ?? lab.file }))
   return [
-    ...infoLines(named),
+    ...formatLabList(named),
     '',
-    `run one with: ${toType(`splitbrain run ${named[0]?.file ?? 'NAME'}`)}; at the prompt: run ${named[0]?.file ?? 'NAME'}`,
+    `run one with: ${commandHint(`splitbrain run ${named[0]?.file ?? 'NAME'}`)}; at the prompt: run ${named[0]?.file ?? 'NAME'}`,
   ]
 }
 
-export async function labsCommand(context: Context): Promise<number> {
-  for (const text of await labLines(context)) line(context.stdout, text)
+export async function labsCommand(context: CliContext): Promise<number> {
+  for (const text of await bundledLabLines(context)) printLine(context.stdout, text)
   return 0
 }

@@ -1,11 +1,11 @@
-/** `splitbrain learn`: the lessons by theme, how far one is, and which to take next. */
+/** `splitbrain learn`: lists the lessons with the user's progress, and suggests the next one. */
 import { learnAbout, learnLines } from '../../lab/play/learn.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { type Context, line } from '../context.ts'
+import { type CliContext, printLine } from '../context.ts'
 
-export function learnCommand({ env, stdout }: Context, topic: readonly string[] = []): number {
+export function learnCommand({ env, stdout }: CliContext, topic: readonly string[] = []): number {
   const found = topic.length === 0 ? { lines: learnLines(env) } : learnAbout(env, topic.join(' '), 'shell')
   if ('why' in found) throw new UsageError(found.why)
-  for (const text of found.lines) line(stdout, text)
+  for (const text of found.lines) printLine(stdout, text)
   return 0
 }

@@ -1,8 +1,8 @@
-/** The arguments of `splitbrain mark`, apart from the command so that help and parsing load nothing of it. */
+/** Flags of `splitbrain mark`. They are separate from the command so that help and argument parsing do not load the marking code. */
 import { type Command, Option } from 'commander'
-import type { Shard } from '../../machine/shard.ts'
+import type { CiSlice } from '../../machine/shard.ts'
 import { addFolderFlag, type FolderFlag } from '../folder-flag.ts'
-import { jobCount, patience, seedCount, shard } from '../numbers.ts'
+import { parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseSeedCount } from '../numbers.ts'
 
 export interface MarkFlags extends FolderFlag {
   readonly key?: string
@@ -11,7 +11,7 @@ export interface MarkFlags extends FolderFlag {
   readonly separator?: 'comma' | 'semicolon' | 'tab'
   readonly seedFrom?: 'name'
   readonly seeds?: number
-  readonly shard?: Shard
+  readonly shard?: CiSlice
   readonly jobs?: number
   readonly patience: number
   readonly blank?: string
@@ -27,10 +27,10 @@ export function addMarkFlags(command: Command): void {
       new Option('--separator <name>', 'between the cells; with --excel that of your language').choices(['comma', 'semicolon', 'tab']),
     )
     .addOption(new Option('--seed-from <what>', 'a seed from the name of each file, the same for ever').choices(['name']))
-    .option('--seeds <count>', 'run each solution under so many seeds; two or three by default', seedCount)
-    .option('--shard <part/of>', 'only this part of the students, such as 2/5, for one of several machines', shard)
-    .option('--jobs <count>', 'students at once; by default as many as the machine has room for', jobCount)
-    .option('--patience <factor>', 'multiplies within and operation timeouts', patience, 1)
+    .option('--seeds <count>', 'run each solution under so many seeds; two or three by default', parseSeedCount)
+    .option('--shard <part/of>', 'only this part of the students, such as 2/5, for one of several machines', parseCiSliceFlag)
+    .option('--jobs <count>', 'students at once; by default as many as the machine has room for', parseJobCount)
+    .option('--patience <factor>', 'multiplies within and operation timeouts', parsePatienceFlag, 1)
     .option('--blank <lab>', 'print the handout of a key: todos empty, predictions open')
   addFolderFlag(command)
 }

@@ -1,31 +1,31 @@
-/** `splitbrain mark`: students' solutions against the teacher's key. */
-import { type CsvShape, SEPARATORS } from '../../lab/marking/csv.ts'
+/** `splitbrain mark`: marks student submissions against the teacher's answer key. */
+import { type CsvDialect, SEPARATORS } from '../../lab/marking/csv.ts'
 import type { MarkRequest, StudentMarked } from '../../lab/marking/mark-labs.ts'
-import { markTable, studentLines } from '../../lab/marking/text.ts'
-import { folderWords } from '../../lab/run/run-folder.ts'
+import { formatMarksTable, formatStudentResult } from '../../lab/marking/text.ts'
+import { folderFlagFor } from '../../lab/run/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { exit, strongestExit } from '../../report/outcome.ts'
-import { toType } from '../../to-type.ts'
-import { type Context, fitted, interruptible, print, room } from '../context.ts'
-import { baseOf } from '../folder-flag.ts'
-import { listSeparator } from '../list-separator.ts'
+import { combineExitCodes, exit } from '../../report/outcome.ts'
+import { commandHint } from '../../to-type.ts'
+import { type CliContext, fitToTerminal, printLines, requireModule, withStopSignal } from '../context.ts'
+import { baseDirOption } from '../folder-flag.ts'
+import { localeCsvSeparator } from '../list-separator.ts'
 import { MarksFile } from '../marks-file.ts'
-import { checkOutputs } from '../outputs.ts'
+import { checkWritable } from '../outputs.ts'
 import { ProgressLine } from '../progress-line.ts'
 import type { MarkFlags } from './mark-flags.ts'
 
-export async function markCommand(world: Context, solutions: readonly string[], flags: MarkFlags): Promise<number> {
-  if (flags.blank !== undefined) return blank(world, flags.blank, solutions)
+export async function markCommand(baseContext: CliContext, solutions: readonly string[], flags: MarkFlags): Promise<number> {
+  if (flags.blank !== undefined) return printHandout(baseContext, flags.blank, solutions)
   const { key, csv } = flags
-  if (solutions.length === 0) throw new UsageError(`whose solutions? ${toType('splitbrain mark SOLUTIONS… --key LAB.md --csv FILE')}`)
+  if (solutions.length === 0) throw new UsageError(`whose solutions? ${commandHint('splitbrain mark SOLUTIONS… --key LAB.md --csv FILE')}`)
   if (key === undefined) throw new UsageError('--key LAB.md names the lab that checks the solutions')
   if (csv === undefined) throw new UsageError('--csv FILE says where the marks go; - is standard output')
-  checkOutputs([csv])
-  const progress = new ProgressLine(world, csv === '-')
+  checkWritable([csv])
+  const progress = new ProgressLine(baseContext, csv === '-')
   const { context } = progress
-  const marks = new MarksFile(context, csv === '-' ? null : csv, shapeOf(context, flags), flags.shard)
-  // With data on standard output everything for people goes to the other one.
-  const people = csv === '-' ? context.stderr : context.stdout
+  const marks = new MarksFile(context, csv === '-' ? null : csv, csvDialectOf(context, flags), flags.shard)
+  // When the CSV goes to standard output, human-readable output goes to standard error.
+  const humanOutput = csv === '-' ? context.stderr : context.stdout
   const request: MarkRequest = {
     solutions,
     key,
@@ -36,30 +36,36 @@ export async function markCommand(world: Context, solutions: readonly string[], 
     ...(flags.seeds === undefined ? {} : { seeds: flags.seeds }),
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),
     ...(marks.marked.size === 0 ? {} : { marked: marks.marked }),
-    ...baseOf(flags),
+    ...baseDirOption(flags),
   }
-  const markLabs = room(context, 'markLabs')
-  const told = (marked: StudentMarked): void => {
+  const markLabs = requireModule(context, 'markLabs')
+  const onMarked = (marked: StudentMarked): void => {
     marks.add(marked.rows)
     progress.done(marked.student)
-    print(
-      people,
-      fitted(context, studentLines({ ...marked, again: marked.again.map((line) => `${line}${folderWords(request.baseDir ?? null)}`) })),
+    printLines(
+      humanOutput,
+      fitToTerminal(
+        context,
+        formatStudentResult({
+          ...marked,
+          reproduceCommands: marked.reproduceCommands.map((line) => `${line}${folderFlagFor(request.baseDir ?? null)}`),
+        }),
+      ),
     )
   }
-  const result = await interruptible(context, (signal) =>
-    markLabs(request, told, signal, (student, of) => progress.begin(student, of)),
+  const result = await withStopSignal(context, (signal) =>
+    markLabs(request, onMarked, signal, (student, of) => progress.begin(student, of)),
   ).finally(() => progress.end())
-  print(people, markTable(result))
-  return strongestExit([result.code, marks.finish(result.rows.map(({ student }) => student))])
+  printLines(humanOutput, formatMarksTable(result))
+  return combineExitCodes([result.code, marks.finish(result.rows.map(({ student }) => student))])
 }
 
-function shapeOf({ env }: Context, { excel = false, separator }: MarkFlags): CsvShape {
-  return { excel, separator: separator !== undefined ? SEPARATORS[separator] : excel ? listSeparator(env) : ',' }
+function csvDialectOf({ env }: CliContext, { excel = false, separator }: MarkFlags): CsvDialect {
+  return { excel, separator: separator !== undefined ? SEPARATORS[separator] : excel ? localeCsvSeparator(env) : ',' }
 }
 
-async function blank(context: Context, key: string, solutions: readonly string[]): Promise<number> {
+async function printHandout(context: CliContext, key: string, solutions: readonly string[]): Promise<number> {
   if (solutions.length > 0) throw new UsageError('--blank KEY writes a handout, and takes no solutions')
-  context.stdout.write(await room(context, 'blankLab')(key))
+  context.stdout.write(await requireModule(context, 'blankLab')(key))
   return exit.passed
 }

@@ -1,9 +1,9 @@
-/** `splitbrain new FILE`: a lab that runs, to be changed. */
+/** `splitbrain new FILE`: writes a runnable lab template. */
 import { writeFileSync } from 'node:fs'
 import { EnvironmentFailure } from '../../host/failure.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { quoted, toType } from '../../to-type.ts'
-import { type Context, line } from '../context.ts'
+import { commandHint, shellQuote } from '../../to-type.ts'
+import { type CliContext, printLine } from '../context.ts'
 
 const TEMPLATE = `---
 title: My first lab
@@ -22,19 +22,19 @@ Oslo
 \`\`\`
 `
 
-export function newCommand(context: Context, file: string): number {
+export function newCommand(context: CliContext, file: string): number {
   if (!file.endsWith('.md')) throw new UsageError(`a lab is a Markdown file; name it ${file}.md`)
   try {
     writeFileSync(file, TEMPLATE, { flag: 'wx' })
   } catch (cause) {
     const exists = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST'
     if (exists) throw new UsageError(`${file} is already there`)
-    throw new EnvironmentFailure(`${file} cannot be written: ${reason(cause)}`, cause)
+    throw new EnvironmentFailure(`${file} cannot be written: ${errorCodeOf(cause)}`, cause)
   }
-  line(context.stdout, `wrote ${file}; run it with: ${toType(`splitbrain run ${quoted(file)}`)}`)
+  printLine(context.stdout, `wrote ${file}; run it with: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`)
   return 0
 }
 
-function reason(cause: unknown): string {
+function errorCodeOf(cause: unknown): string {
   return cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause)
 }

@@ -1,21 +1,24 @@
-/** The pages of `splitbrain run --report DIR`: one for each suite and for each cluster that a reset replaced, made as soon as it ends; until then no later run may take its folder's place. */
+/**
+ * Writes the HTML pages of `splitbrain run --report DIR`: one per suite, and one per cluster that `reset` replaced. A page is rendered as
+ * soon as its suite ends, and the run folder is protected from cleanup until then.
+ */
 import { basename, dirname, join } from 'node:path'
 import { messageOf } from '../../host/failure.ts'
 import { releaseRunFolder } from '../../lab/run/run-folder.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { writeOutput } from '../outputs.ts'
-import type { Rooms } from '../rooms.ts'
+import type { CliModules } from '../rooms.ts'
 
-export class Pages {
+export class ReportPageWriter {
   readonly #directory: string
-  readonly #write: Rooms['writePage']
+  readonly #write: CliModules['writePage']
   readonly #names = new Map<SuiteResult, string | null>()
-  readonly #taken = new Set<string>(['index.html'])
+  readonly #usedNames = new Set<string>(['index.html'])
   readonly #problems: string[] = []
-  /** One after the other: each is a thread, and labs go on meanwhile. */
-  #work: Promise<void> = Promise.resolve()
+  /** Pages are rendered one at a time, because each takes a worker thread while labs are still running. */
+  #queue: Promise<void> = Promise.resolve()
 
-  constructor(directory: string, write: Rooms['writePage']) {
+  constructor(directory: string, write: CliModules['writePage']) {
     this.#directory = directory
     this.#write = write
   }
@@ -25,12 +28,12 @@ export class Pages {
     const name = folder === null ? null : this.#nameFor(suite)
     this.#names.set(suite, name)
     if (folder === null || name === null) return
-    this.#draw(folder, name, () => this.#names.set(suite, null))
-    for (const [i, one] of earlier.entries()) this.#draw(one, name.replace(/\.html$/, `-before-reset-${i + 1}.html`))
+    this.#enqueue(folder, name, () => this.#names.set(suite, null))
+    for (const [i, earlierFolder] of earlier.entries()) this.#enqueue(earlierFolder, name.replace(/\.html$/, `-before-reset-${i + 1}.html`))
   }
 
-  /** The run with the name of each page, for who puts the reports of several machines together. */
-  named(run: RunResult): RunResult {
+  /** Adds each suite's page name to the result, for `splitbrain join`. */
+  withPageNames(run: RunResult): RunResult {
     const suites = run.suites.map((suite) => {
       const page = this.#names.get(suite) ?? null
       return page === null ? suite : { ...suite, page }
@@ -38,21 +41,21 @@ export class Pages {
     return { ...run, suites }
   }
 
-  #draw(folder: string, name: string, failed: () => void = () => {}): void {
-    this.#work = this.#work.then(async () => {
+  #enqueue(folder: string, name: string, onFailure: () => void = () => {}): void {
+    this.#queue = this.#queue.then(async () => {
       try {
         await this.#write(folder, join(this.#directory, name))
       } catch (error) {
-        failed()
+        onFailure()
         this.#problems.push(messageOf(error))
       }
       releaseRunFolder(folder)
     })
   }
 
-  /** Waits for the last page, adds an index where there are several; answers what could not be written. */
-  async finish(run: RunResult, indexPage: Rooms['indexPage']): Promise<readonly string[]> {
-    await this.#work
+  /** Waits for all pages, writes an index if there are several, and returns the error messages. */
+  async finish(run: RunResult, indexPage: CliModules['indexPage']): Promise<readonly string[]> {
+    await this.#queue
     const pages = run.suites.map((suite) => ({ suite, file: this.#names.get(suite) ?? null }))
     if (pages.length < 2) return this.#problems
     const file = join(this.#directory, 'index.html')
@@ -64,19 +67,19 @@ export class Pages {
     return this.#problems
   }
 
-  /** `five-crash-three-raft.html`, `…-raft-round-2.html`; with its folder in front where two labs have the same name. */
+  /** Picks a unique file name such as `five-crash-three-raft-round-2.html`. The lab's folder is prefixed if two labs share a name. */
   #nameFor({ file, mode, round }: SuiteResult): string {
     const lab = file === '-' ? 'standard-input' : basename(file).replace(/\.md$/, '')
-    const rest = `${mode}${round > 1 ? `-round-${round}` : ''}`
-    const choices = [`${lab}-${rest}`, `${basename(dirname(file))}-${lab}-${rest}`]
-    const plain = choices.map((name) => `${name.replace(/[^\w.-]+/g, '-')}.html`)
+    const suffix = `${mode}${round > 1 ? `-round-${round}` : ''}`
+    const choices = [`${lab}-${suffix}`, `${basename(dirname(file))}-${lab}-${suffix}`]
+    const candidates = choices.map((name) => `${name.replace(/[^\w.-]+/g, '-')}.html`)
     for (let i = 2; ; i++) {
-      const free = plain.find((name) => !this.#taken.has(name))
+      const free = candidates.find((name) => !this.#usedNames.has(name))
       if (free !== undefined) {
-        this.#taken.add(free)
+        this.#usedNames.add(free)
         return free
       }
-      plain.push(`${choices[1]?.replace(/[^\w.-]+/g, '-')}-${i}.html`)
+      candidates.push(`${choices[1]?.replace(/[^\w.-]+/g, '-')}-${i}.html`)
     }
   }
 }

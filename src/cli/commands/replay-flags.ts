@@ -1,4 +1,4 @@
-/** The arguments of `splitbrain replay`, apart from the command so that help and parsing load nothing of it. */
+/** Flags of `splitbrain replay`. They are separate from the command so that help and argument parsing do not load the replay code. */
 import type { Command } from 'commander'
 import { addThemeFlag, type ThemeFlag } from '../theme-flag.ts'
 

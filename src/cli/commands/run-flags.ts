@@ -1,12 +1,12 @@
-/** The arguments of `splitbrain run`, apart from the command so that help and parsing load no reporter. */
+/** Flags of `splitbrain run`. They are separate from the command so that help and argument parsing do not load the reporters. */
 import { type Command, Option } from 'commander'
-import type { Shard } from '../../machine/shard.ts'
+import type { CiSlice } from '../../machine/shard.ts'
 import { addFolderFlag, type FolderFlag } from '../folder-flag.ts'
-import { jobCount, patience, repeatCount, seedText, shard } from '../numbers.ts'
+import { parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from '../numbers.ts'
 
 export interface RunFlags extends FolderFlag {
   readonly tag: readonly string[]
-  readonly shard?: Shard
+  readonly shard?: CiSlice
   readonly jobs: number
   readonly repeat: number
   readonly untilFail?: true
@@ -29,13 +29,13 @@ export function addRunFlags(command: Command): void {
         .argParser((tag: string, all: readonly string[]) => [...all, tag])
         .default([], 'all'),
     )
-    .option('--shard <part/of>', 'only this part of the labs, such as 2/5, for one of several machines', shard)
-    .option('--jobs <count>', 'labs at once', jobCount, 1)
-    .option('--repeat <count>', 'run each so many times', repeatCount, 1)
+    .option('--shard <part/of>', 'only this part of the labs, such as 2/5, for one of several machines', parseCiSliceFlag)
+    .option('--jobs <count>', 'labs at once', parseJobCount, 1)
+    .option('--repeat <count>', 'run each so many times', parseRepeatCount, 1)
     .option('--until-fail', 'repeat until one fails')
     .option('--bail', 'stop at the first lab that fails')
-    .option('--patience <factor>', 'multiplies within and operation timeouts', patience, 1)
-    .option('--seed <seed>', "instead of each lab's own", seedText)
+    .option('--patience <factor>', 'multiplies within and operation timeouts', parsePatienceFlag, 1)
+    .option('--seed <seed>', "instead of each lab's own", parseSeedFlag)
     .option('--json <file>', 'the result as JSON; - is standard output')
     .option('--junit <file>', 'the result as JUnit XML')
     .option('--report <folder>', 'an HTML page for each lab, result.json and junit.xml into a folder')

@@ -1,4 +1,4 @@
-/** The arguments of `splitbrain top`, apart from the command so that help and parsing load nothing of it. */
+/** Flags of `splitbrain top`. They are separate from the command so that help and argument parsing do not load the dashboard. */
 import type { Command } from 'commander'
 import { addThemeFlag, type ThemeFlag } from '../theme-flag.ts'
 

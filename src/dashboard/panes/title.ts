@@ -1,42 +1,42 @@
-/** The three rows at the top: which lab, how it fares and why, and what is broken. */
+/** The dashboard's three title rows (lab, health, active faults) and its row of key help. */
 
-import type { Hello, Picture } from '../../lab/attach/protocol.ts'
+import type { AttachHello, DashboardScene } from '../../lab/attach/protocol.ts'
 import { printable } from '../../lab/execute/text-width.ts'
 import { isNode } from '../../machine/ids.ts'
-import { USUAL_WORDS } from '../../modes/lead-words.ts'
+import { DEFAULT_LEADER_LABELS } from '../../modes/lead-words.ts'
 import type { HealthState } from '../../modes/mode.ts'
-import { canLose } from '../../modes/spare.ts'
-import { healthHead } from '../../ui/screen/health-head.ts'
-import { sign } from '../../ui/screen/signs.ts'
-import { type Row, type Style, span, spread } from '../../ui/style.ts'
+import { formatFaultTolerance } from '../../modes/spare.ts'
+import { healthBadge } from '../../ui/screen/health-head.ts'
+import { glyphFor } from '../../ui/screen/signs.ts'
+import { justifyRow, type Style, type StyledRow, span } from '../../ui/style.ts'
 
-const ROOMY = 110
+const LONG_HELP_COLUMNS = 110
 
 export interface TitleView {
-  readonly hello: Hello | null
-  readonly picture: Picture | null
-  /** Why there is no newer picture; null: all is well. */
+  readonly hello: AttachHello | null
+  readonly picture: DashboardScene | null
+  /** The reason why snapshots have stopped; null while they arrive. */
   readonly note: string | null
-  /** Without a snapshot for so long; 0 while they come. */
+  /** Seconds since the last snapshot; 0 while snapshots arrive on time. */
   readonly silentSeconds: number
   readonly paused: boolean
 }
 
-export function titleRows(view: TitleView, columns: number, style: Style): readonly Row[] {
+export function titleRows(view: TitleView, columns: number, style: Style): readonly StyledRow[] {
   const { hello, picture } = view
-  const lab = hello === null ? '' : `lab ${hello.pid}${picture === null ? '' : ` ${dot(style)} ${clock(picture.nowNs)}`}`
-  const name: Row = [span('splitbrain top', 'bold'), span(picture === null ? '' : `  ${what(picture, hello, style)}`)]
+  const lab = hello === null ? '' : `lab ${hello.pid}${picture === null ? '' : ` ${dot(style)} ${formatElapsed(picture.nowNs)}`}`
+  const name: StyledRow = [span('splitbrain top', 'bold'), span(picture === null ? '' : `  ${describeCluster(picture, hello, style)}`)]
   return [
-    spread(name, [...(view.paused ? [span(' paused ', 'reverse'), span(' ')] : []), span(lab, 'dim')], columns),
-    spread(healthSpans(view, style), picture === null ? [] : [span(lead(picture, style), 'bold')], columns),
-    picture === null ? [] : spread(faultSpans(picture, style), [span(predictedWords(picture, style), 'dim')], columns),
+    justifyRow(name, [...(view.paused ? [span(' paused ', 'reverse'), span(' ')] : []), span(lab, 'dim')], columns),
+    justifyRow(healthSpans(view, style), picture === null ? [] : [span(leaderText(picture, style), 'bold')], columns),
+    picture === null ? [] : justifyRow(faultSpans(picture, style), [span(predictionText(picture, style), 'dim')], columns),
   ]
 }
 
-function what({ mode, nodes, tolerates, seed, bug, block }: Picture, hello: Hello | null, style: Style): string {
+function describeCluster({ mode, nodes, tolerates, seed, bug, block }: DashboardScene, hello: AttachHello | null, style: Style): string {
   const parts = [
     mode,
-    `${serversIn({ nodes })}${tolerates === null ? '' : `, f = ${tolerates}`}`,
+    `${formatNodeCount({ nodes })}${tolerates === null ? '' : `, f = ${tolerates}`}`,
     `seed ${seed ?? hello?.seed ?? '?'}`,
     ...(bug === 'none' ? [] : [`bug ${bug}`]),
     ...(block === null ? [] : [printable(block.heading)]),
@@ -44,64 +44,64 @@ function what({ mode, nodes, tolerates, seed, bug, block }: Picture, hello: Hell
   return parts.join(` ${dot(style)} `)
 }
 
-function healthSpans({ picture, note, silentSeconds }: TitleView, style: Style): Row {
-  if (note !== null) return [span(` ${sign('pending', style)} `, 'reverse'), span(` ${printable(note)}`)]
-  if (silentSeconds > 0) return [span(` ${sign('pending', style)} `, 'reverse'), span(` no news from the lab for ${silentSeconds} s`)]
-  const state = picture === null ? null : healthOf(picture)
-  if (state === null || picture === null || picture.observed === null) return [span(` ${sign('starting', style)} starting `, 'reverse')]
+function healthSpans({ picture, note, silentSeconds }: TitleView, style: Style): StyledRow {
+  if (note !== null) return [span(` ${glyphFor('pending', style)} `, 'reverse'), span(` ${printable(note)}`)]
+  if (silentSeconds > 0) return [span(` ${glyphFor('pending', style)} `, 'reverse'), span(` no news from the lab for ${silentSeconds} s`)]
+  const state = picture === null ? null : observedHealth(picture)
+  if (state === null || picture === null || picture.observed === null) return [span(` ${glyphFor('starting', style)} starting `, 'reverse')]
   const { observed, predicted, nowNs, marks } = picture
-  const { row, why } = healthHead({ observed, predicted, sinceChangeNs: nowNs - (marks.at(-1)?.atNs ?? 0) }, style)
+  const { row, why } = healthBadge({ observed, predicted, sinceChangeNs: nowNs - (marks.at(-1)?.atNs ?? 0) }, style)
   return [...row, span(` ${printable(why)}`)]
 }
 
-/** As observed; null while it starts. The ribbon comes without the start: a silent cluster that has nothing else is starting. */
-export function healthOf({ observed, ribbon }: Pick<Picture, 'observed' | 'ribbon'>): HealthState | null {
+/** Returns null while the cluster starts. The timeline omits startup, so an unhealthy cluster with an empty timeline is still starting. */
+export function observedHealth({ observed, ribbon }: Pick<DashboardScene, 'observed' | 'ribbon'>): HealthState | null {
   return observed === null || (observed.state === 'unhealthy' && ribbon.length === 0) ? null : observed.state
 }
 
-/** `5 nodes`, helpers not counted. */
-export function serversIn({ nodes }: Pick<Picture, 'nodes'>): string {
+/** Formats `5 nodes`. Helpers are not counted. */
+export function formatNodeCount({ nodes }: Pick<DashboardScene, 'nodes'>): string {
   const servers = nodes.filter(({ id }) => isNode(id)).length
   return `${servers} ${servers === 1 ? 'node' : 'nodes'}`
 }
 
-/** Who leads, or what the mode says of the whole. */
-function lead({ leader, term, led = USUAL_WORDS, facts }: Picture, style: Style): string {
-  const who = leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`
-  const leads = term === null ? [] : [printable(`${who}, ${led.term} ${term}`)]
-  const said = facts?.map(({ name, value }) => `${printable(name)} ${printable(value)}`) ?? []
-  return (leads.length > 0 ? leads : said).join(` ${dot(style)} `)
+/** The leader and its term, or the mode's cluster-wide facts if it has no terms. */
+function leaderText({ leader, term, led = DEFAULT_LEADER_LABELS, facts }: DashboardScene, style: Style): string {
+  const leaderLabel = leader === null ? `no ${led.lead}` : `${led.lead} ${leader}`
+  const leaderParts = term === null ? [] : [printable(`${leaderLabel}, ${led.term} ${term}`)]
+  const factParts = facts?.map(({ name, value }) => `${printable(name)} ${printable(value)}`) ?? []
+  return (leaderParts.length > 0 ? leaderParts : factParts).join(` ${dot(style)} `)
 }
 
-function faultSpans({ faults, moreFaults, faultCount, broken }: Picture, style: Style): Row {
+function faultSpans({ faults, moreFaults, faultCount, broken }: DashboardScene, style: Style): StyledRow {
   const rule = broken[0]
-  if (rule !== undefined) return [span(`${sign('unhealthy', style)} ${printable(rule.name)} is broken: ${printable(rule.why)}`, 'bad')]
+  if (rule !== undefined) return [span(`${glyphFor('unhealthy', style)} ${printable(rule.name)} is broken: ${printable(rule.why)}`, 'bad')]
   if (faults.length === 0) return [span(faultCount === 0 ? 'nothing was broken yet' : 'nothing is broken now', 'dim')]
   const more = moreFaults > 0 ? ` +${moreFaults}` : ''
-  return [span(`${sign('fault', style)} broken now: ${faults.map(printable).join('; ')}${more}`, 'warn')]
+  return [span(`${glyphFor('fault', style)} broken now: ${faults.map(printable).join('; ')}${more}`, 'warn')]
 }
 
-function predictedWords({ predicted, observed }: Picture, style: Style): string {
+function predictionText({ predicted, observed }: DashboardScene, style: Style): string {
   if (predicted === null) return ''
-  const spare = predicted.state === 'unhealthy' ? '' : `, ${canLose(predicted.spare, 'broken')}`
-  const differs = observed !== null && observed.state !== predicted.state ? `${sign('degraded', style)} ` : ''
+  const spare = predicted.state === 'unhealthy' ? '' : `, ${formatFaultTolerance(predicted.spare, 'broken')}`
+  const differs = observed !== null && observed.state !== predicted.state ? `${glyphFor('degraded', style)} ` : ''
   return `${differs}predicted ${predicted.state}${predicted.uncertain ? ' (uncertain)' : ''}${spare}`
 }
 
-/** What keys do, and what the ribbon's signs mean. */
-export function keyRow(columns: number, style: Style): Row {
+/** The bottom row: key bindings and the legend of the health timeline. */
+export function keyHelpRow(columns: number, style: Style): StyledRow {
   const [low, half, full] = style.ascii ? ['_', '=', '#'] : ['▂', '▅', '█']
   const legend = [span(low, 'good'), span(' healthy  ', 'dim'), span(half, 'warn'), span(' degraded  ', 'dim'), span(full, 'bad')]
-  const keys = columns >= ROOMY ? 'q leaves   space freezes the picture   up, down scroll the nodes' : 'q leaves  space freezes'
-  return spread([span(keys, 'dim')], [...legend, span(' unhealthy', 'dim')], columns)
+  const keys = columns >= LONG_HELP_COLUMNS ? 'q leaves   space freezes the picture   up, down scroll the nodes' : 'q leaves  space freezes'
+  return justifyRow([span(keys, 'dim')], [...legend, span(' unhealthy', 'dim')], columns)
 }
 
-/** Since the run began: `4:05`, `1:02:33`. */
-export function clock(ns: number): string {
+/** Formats the time since the start of the run as `4:05` or `1:02:33`. */
+export function formatElapsed(ns: number): string {
   const seconds = Math.max(0, Math.floor(ns / 1e9))
-  const two = (value: number): string => String(value).padStart(2, '0')
+  const pad2 = (value: number): string => String(value).padStart(2, '0')
   const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60]
-  return hours > 0 ? `${hours}:${two(minutes)}:${two(seconds % 60)}` : `${minutes}:${two(seconds % 60)}`
+  return hours > 0 ? `${hours}:${pad2(minutes)}:${pad2(seconds % 60)}` : `${minutes}:${pad2(seconds % 60)}`
 }
 
 function dot(style: Style): string {

@@ -1,93 +1,93 @@
-/** A history of any of the tools that write one: JSON Lines, a JSON list, EDN, or operations as Jepsen prints them. */
+/** Reads a history in any supported format: JSON Lines, a JSON array, EDN, or Jepsen's text log. */
 import { BadHistory } from '../bad-history.ts'
 import type { LoadedHistory } from '../read.ts'
-import { FormStream, type Rest } from './form-stream.ts'
-import type { Dialect } from './forms.ts'
-import { Gathered } from './gathered.ts'
-import type { Draft } from './in-order.ts'
-import { jsonLines } from './json-lines.ts'
-import { PrintedLines } from './printed-lines.ts'
-import type { Reading } from './reading.ts'
-import { textOf } from './text.ts'
+import { EntryStream, type UnparsedTail } from './form-stream.ts'
+import type { HistoryDialect } from './forms.ts'
+import { HistoryBuilder } from './gathered.ts'
+import type { DraftEvent } from './in-order.ts'
+import { jsonLinesParser } from './json-lines.ts'
+import { JepsenLogParser } from './printed-lines.ts'
+import type { ChunkParser } from './reading.ts'
+import { decodeHistoryText } from './text.ts'
 
-export interface AnyHistory extends Omit<LoadedHistory, 'events'> {
-  readonly events: readonly Draft[]
-  /** How the file was read where that is not plain: what was left out, and in which order its lines are. A sentence each. */
+export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
+  readonly events: readonly DraftEvent[]
+  /** Notes on how the file was interpreted, such as skipped or reordered lines. One sentence each. */
   readonly notes: readonly string[]
 }
 
-/** How much of a text must be there to tell its notation, and how many blanks may stand before it. Characters. */
-const ENOUGH = 4096
-const MOST_BLANKS = 1_000_000
+/** Number of characters needed to detect the format. */
+const DETECTION_CHARS = 4096
+const MAX_LEADING_WHITESPACE = 1_000_000
 
-/** Reads the bytes as a stream. `file`: how messages call them. Rejects with BadHistory, which names the line, rather than leave out what it does not understand. */
-export async function readAnyHistory(bytes: AsyncIterable<Buffer | string>, file: string): Promise<AnyHistory> {
-  const gathered = new Gathered(file)
-  let reading: Reading | null = null
-  let begun = ''
-  for await (const piece of textOf(bytes, file)) {
-    if (reading !== null) {
-      reading.push(piece)
+/** Parses a stream; `file` is its name in error messages. Rejects with BadHistory instead of skipping an entry that it cannot parse. */
+export async function importHistory(bytes: AsyncIterable<Buffer | string>, file: string): Promise<ImportedHistory> {
+  const builder = new HistoryBuilder(file)
+  let parser: ChunkParser | null = null
+  let head = ''
+  for await (const chunk of decodeHistoryText(bytes, file)) {
+    if (parser !== null) {
+      parser.push(chunk)
       continue
     }
-    begun += piece
-    if (begun.length < MOST_BLANKS && begun.trim().length < ENOUGH) continue
-    reading = readingOf(begun, gathered, file)
-    reading.push(begun)
+    head += chunk
+    if (head.length < MAX_LEADING_WHITESPACE && head.trim().length < DETECTION_CHARS) continue
+    parser = detectParser(head, builder, file)
+    parser.push(head)
   }
-  if (reading === null) {
-    reading = readingOf(begun, gathered, file)
-    reading.push(begun)
+  if (parser === null) {
+    parser = detectParser(head, builder, file)
+    parser.push(head)
   }
-  reading.end()
-  return gathered.finish()
+  parser.end()
+  return builder.finish()
 }
 
-function readingOf(begun: string, gathered: Gathered, file: string): Reading {
-  const text = begun.trimStart()
-  if (/^[^[({#;]/.test(text)) return new PrintedLines(gathered, file)
+function detectParser(head: string, builder: HistoryBuilder, file: string): ChunkParser {
+  const text = head.trimStart()
+  if (/^[^[({#;]/.test(text)) return new JepsenLogParser(builder, file)
   if (/^(?:[[(]\s*)?\{\s*(?:"(?:[^"\\]|\\.)*"\s*:|\}\s*(?:$|[,\]]))/.test(text)) {
     return text.startsWith('{') && isObject(text.split(/[\r\n]/, 1)[0] ?? '')
-      ? jsonLines(gathered, file)
-      : new Document('json', gathered, file)
+      ? jsonLinesParser(builder, file)
+      : new DocumentParser('json', builder, file)
   }
-  return new Document('edn', gathered, file)
+  return new DocumentParser('edn', builder, file)
 }
 
 function isObject(text: string): boolean {
   try {
     return typeof JSON.parse(text) === 'object'
   } catch {
-    // A first line beyond what we have seen of it is no document that somebody laid out to be read.
-    return text.length >= ENOUGH
+    // A first line longer than the sample cannot be pretty-printed JSON, so assume JSON Lines.
+    return text.length >= DETECTION_CHARS
   }
 }
 
-/** Entries in a list, or one after the other, whatever the lines. */
-class Document implements Reading {
-  readonly #forms: FormStream
-  readonly #gathered: Gathered
+/** Parses JSON or EDN entries regardless of line breaks, in a list or one after another. */
+class DocumentParser implements ChunkParser {
+  readonly #entries: EntryStream
+  readonly #builder: HistoryBuilder
   readonly #file: string
 
-  constructor(dialect: Dialect, gathered: Gathered, file: string) {
-    this.#gathered = gathered
+  constructor(dialect: HistoryDialect, builder: HistoryBuilder, file: string) {
+    this.#builder = builder
     this.#file = file
-    this.#forms = new FormStream(dialect, file, (value, line) => gathered.add(value, line))
+    this.#entries = new EntryStream(dialect, file, (value, line) => builder.add(value, line))
   }
 
-  push(piece: string): void {
-    this.#forms.push(piece)
+  push(chunk: string): void {
+    this.#entries.push(chunk)
   }
 
   end(): void {
-    const { cut, open }: Rest = this.#forms.end()
+    const { cut, open }: UnparsedTail = this.#entries.end()
     if (cut === null) {
-      if (open) this.#gathered.note('the list of entries has no end, so the file may have been cut off')
+      if (open) this.#builder.note('the list of entries has no end, so the file may have been cut off')
       return
     }
-    // A bracket that is missing further up would take the rest of the file with it.
+    // A missing bracket would swallow the rest of the file, so reject an unfinished entry that contains further entries.
     if ([...cut.text.matchAll(/\bprocess\b/g)].length > 1)
       throw new BadHistory(cut.line, 'the entry that begins here has no end', this.#file)
-    this.#gathered.cut(cut.text, cut.line)
+    this.#builder.addTruncated(cut.text, cut.line)
   }
 }

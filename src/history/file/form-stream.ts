@@ -1,62 +1,61 @@
 import { BadHistory } from '../bad-history.ts'
-import { BadForm, type Dialect, FormReader, Unfinished } from './forms.ts'
+import { BadForm, type HistoryDialect, JsonEdnReader, Unfinished } from './forms.ts'
 
-/** One entry of a history is shorter than this, or it is none. Characters. */
-const LONGEST = 2 ** 28
+const MAX_ENTRY_CHARS = 2 ** 28
 const LINE_END = /\r(?!\n)|\n/g
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')' }
 
-/** What is left when the text ends. */
-export interface Rest {
-  /** The text of an entry that has no end, and its line; null if every entry is whole. */
+/** The state of the parser at the end of the input. */
+export interface UnparsedTail {
+  /** The text and line of a truncated last entry; null if all entries are complete. */
   readonly cut: { readonly text: string; readonly line: number } | null
-  /** The list that holds the entries has no end. */
+  /** Whether the enclosing list was never closed. */
   readonly open: boolean
 }
 
 /**
- * The entries of a document that comes in pieces: the values of its list, or those that follow each other without one. Each is handed over with
- * the line it begins on. A long entry is tried again only when the text has doubled, so that the cost grows with the text and no faster.
+ * A streaming parser for JSON or EDN entries, in a list or one after another. It reports each entry with its starting line. An incomplete
+ * entry is reparsed only when the buffer has doubled, which keeps the cost linear.
  */
-export class FormStream {
-  readonly #dialect: Dialect
+export class EntryStream {
+  readonly #dialect: HistoryDialect
   readonly #file: string
-  readonly #take: (value: unknown, line: number) => void
-  #parts: string[] = []
+  readonly #onEntry: (value: unknown, line: number) => void
+  #chunks: string[] = []
   #length = 0
-  #held = ''
-  #enough = 0
+  #pendingCarriageReturn = ''
+  #retryAtLength = 0
   #line = 1
-  /** What closes the list we are in; empty outside. */
+  /** The closing bracket of the enclosing list; empty outside a list. */
   #closing = ''
 
-  constructor(dialect: Dialect, file: string, take: (value: unknown, line: number) => void) {
+  constructor(dialect: HistoryDialect, file: string, onEntry: (value: unknown, line: number) => void) {
     this.#dialect = dialect
     this.#file = file
-    this.#take = take
+    this.#onEntry = onEntry
   }
 
-  push(given: string): void {
-    // A \r is the end of a line unless a \n follows, which may come with the next piece.
-    const piece = this.#held + given
-    this.#held = piece.endsWith('\r') ? '\r' : ''
-    this.#parts.push(piece.slice(0, piece.length - this.#held.length))
+  push(chunk: string): void {
+    // Hold back a trailing carriage return, because the next chunk may start with its line feed.
+    const piece = this.#pendingCarriageReturn + chunk
+    this.#pendingCarriageReturn = piece.endsWith('\r') ? '\r' : ''
+    this.#chunks.push(piece.slice(0, piece.length - this.#pendingCarriageReturn.length))
     this.#length += piece.length
-    if (this.#length > LONGEST) throw new BadHistory(this.#line, 'an entry that begins here has no end', this.#file)
-    if (this.#length >= this.#enough) this.#read()
+    if (this.#length > MAX_ENTRY_CHARS) throw new BadHistory(this.#line, 'an entry that begins here has no end', this.#file)
+    if (this.#length >= this.#retryAtLength) this.#read()
   }
 
-  end(): Rest {
-    // A word or a comment may end with the text.
-    this.#parts.push(this.#held, '\n')
+  end(): UnparsedTail {
+    // Append a newline to terminate a final token or comment.
+    this.#chunks.push(this.#pendingCarriageReturn, '\n')
     this.#read()
-    const text = this.#parts.join('')
+    const text = this.#chunks.join('')
     return { cut: text.trim() === '' ? null : { text, line: this.#line }, open: this.#closing !== '' }
   }
 
-  /** Takes what is whole and keeps the rest. */
+  /** Parses all complete entries and buffers the rest. */
   #read(): void {
-    const reader = new FormReader(this.#parts.join(''), this.#dialect)
+    const reader = new JsonEdnReader(this.#chunks.join(''), this.#dialect)
     let done = 0
     const nextLine = (from: number): number => {
       LINE_END.lastIndex = from
@@ -68,14 +67,14 @@ export class FormStream {
       done = to
     }
     try {
-      for (let sign = reader.skip(); sign !== ''; sign = reader.skip()) {
+      for (let char = reader.skip(); char !== ''; char = reader.skip()) {
         advance(reader.at)
-        const closing = CLOSING[sign]
+        const closing = CLOSING[char]
         if (this.#closing === '' && closing !== undefined) this.#closing = closing
-        else if (sign === this.#closing) this.#closing = ''
+        else if (char === this.#closing) this.#closing = ''
         else {
           const value = reader.value()
-          this.#take(value, this.#line)
+          this.#onEntry(value, this.#line)
           advance(reader.at)
           continue
         }
@@ -85,17 +84,17 @@ export class FormStream {
       advance(reader.at)
     } catch (error) {
       if (error instanceof BadForm) {
-        const begun = this.#line
+        const entryLine = this.#line
         advance(error.at)
-        // A bracket may be missing further up.
-        const where = begun === this.#line ? '' : `, in the entry that begins on line ${begun}`
+        // Name the entry's first line too, since the real error may be a missing bracket there.
+        const where = entryLine === this.#line ? '' : `, in the entry that begins on line ${entryLine}`
         throw new BadHistory(this.#line, `${error.message}${where}`, this.#file)
       }
       if (!(error instanceof Unfinished)) throw error
     }
     const rest = reader.text.slice(done)
-    this.#parts = [rest]
+    this.#chunks = [rest]
     this.#length = rest.length
-    this.#enough = 2 * rest.length
+    this.#retryAtLength = 2 * rest.length
   }
 }

@@ -1,24 +1,24 @@
 /**
- * The values of JSON and of EDN, the notation of Clojure in which Jepsen, Knossos and Elle write histories. One reader for both, as they differ in
- * little: it takes a value from a text that may go on later, and keeps numbers exact. Lists, vectors and sets are arrays.
+ * A reader for JSON and for EDN, the Clojure notation of Jepsen, Knossos and Elle. It detects incomplete input and keeps numbers exact.
+ * Lists, vectors and sets become arrays.
  *
- * What checks compare is read with its types (`values.ts`). In the other fields of an entry, what JSON has no word for becomes text as it was written
- * (`:ok`, `\a`, `1/2`), and a tagged value or a record is what follows its tag.
+ * Fields that checkers compare keep their EDN types (see `Literal`). In other fields, values that JSON lacks become their source text
+ * (`:ok`, `1/2`), and tags are dropped.
  */
-import { exactNumber } from './exact-number.ts'
+import { parseExactNumber } from './exact-number.ts'
 import { ednMap, ednSet, ednTagged, Literal } from './values.ts'
 
-export type Dialect = 'json' | 'edn'
+export type HistoryDialect = 'json' | 'edn'
 
-/** The text ends before the value does. */
+/** Thrown if the input ends in the middle of a value. */
 export class Unfinished extends Error {
   static override readonly name = 'Unfinished'
 }
 
-/** No value can begin so, or go on so. */
+/** Thrown for a syntax error. */
 export class BadForm extends Error {
   static override readonly name = 'BadForm'
-  /** In the text, from 0. */
+  /** The 0-based offset of the error in the text. */
   readonly at: number
 
   constructor(at: number, why: string) {
@@ -27,60 +27,59 @@ export class BadForm extends Error {
   }
 }
 
-export const MAX_DEPTH = 200
-/** The fields of an entry that are read with their types. */
+export const MAX_NESTING_DEPTH = 200
+/** The fields of an entry that keep their EDN types. */
 const TYPED_FIELDS: ReadonlySet<string> = new Set(['key', 'value', 'was'])
 const SPACE = 32
 const COMMA = 44
 const BLANK = /[\s,]*/y
 const LINE_END = /[\r\n]/g
 const PLAIN = /[^"\\]*/y
-/** What a token ends at. JSON has colons between names and values, EDN has them in words. */
+/** Matches a token. A colon ends a token in JSON, but is part of a keyword in EDN. */
 const TOKEN = { json: /[^\s,()[\]{}":;]+/y, edn: /(?:\\[\s\S])?[^\s,()[\]{}";]*/y } as const
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\', '/': '/' }
-const JSON_WORDS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
+const JSON_CONSTANTS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ['null', null],
   ['true', true],
   ['false', false],
 ])
-const EDN_WORDS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
+const EDN_CONSTANTS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ['nil', null],
   ['true', true],
   ['false', false],
 ])
 
-export class FormReader {
+export class JsonEdnReader {
   readonly text: string
-  readonly #dialect: Dialect
-  /** Where the next value, or what is before it, begins. */
+  readonly #dialect: HistoryDialect
   at: number
   #typed = false
 
-  constructor(text: string, dialect: Dialect, at = 0) {
+  constructor(text: string, dialect: HistoryDialect, at = 0) {
     this.text = text
     this.#dialect = dialect
     this.at = at
   }
 
-  /** Past blanks, commas, comments and values that `#_` takes out. Answers the sign found there; empty at the end of the text. */
+  /** Skips whitespace, commas, comments and values discarded by `#_`. Returns the next character, or '' at the end of the text. */
   skip(depth = 0): string {
     for (;;) {
-      this.#passBlanks()
-      const sign = this.text.charAt(this.at)
-      if (this.#dialect === 'json') return sign
-      if (sign === ';') {
+      this.#skipWhitespace()
+      const char = this.text.charAt(this.at)
+      if (this.#dialect === 'json') return char
+      if (char === ';') {
         LINE_END.lastIndex = this.at
         if (!LINE_END.test(this.text)) throw new Unfinished()
         this.at = LINE_END.lastIndex
-      } else if (sign === '#' && this.text.charAt(this.at + 1) === '_') {
+      } else if (char === '#' && this.text.charAt(this.at + 1) === '_') {
         this.at += 2
         this.value(depth + 1)
-      } else return sign
+      } else return char
     }
   }
 
-  /** Nearly always one space or none, which costs less to see than to search. */
-  #passBlanks(): void {
+  /** Has a fast path for zero or one space, which is cheaper than the regular expression. */
+  #skipWhitespace(): void {
     if (this.text.charCodeAt(this.at) === SPACE) this.at += 1
     const code = this.text.charCodeAt(this.at)
     if (code > SPACE && code < 127 && code !== COMMA) return
@@ -89,11 +88,11 @@ export class FormReader {
     this.at = BLANK.lastIndex
   }
 
-  /** The next value. Throws Unfinished or BadForm, and may then stand anywhere. */
+  /** Reads the next value. Throws Unfinished or BadForm, after which the offset is undefined. */
   value(depth = 0): unknown {
-    if (depth > MAX_DEPTH) throw new BadForm(this.at, `values stand more than ${MAX_DEPTH} deep in each other`)
-    const sign = this.skip(depth)
-    switch (sign) {
+    if (depth > MAX_NESTING_DEPTH) throw new BadForm(this.at, `values stand more than ${MAX_NESTING_DEPTH} deep in each other`)
+    const char = this.skip(depth)
+    switch (char) {
       case '':
         throw new Unfinished()
       case '"':
@@ -111,12 +110,12 @@ export class FormReader {
       case ']':
       case ')':
       case '}':
-        throw new BadForm(this.at, `${sign} closes nothing here`)
+        throw new BadForm(this.at, `${char} closes nothing here`)
     }
-    return this.#word()
+    return this.#atom()
   }
 
-  /** The same, with keywords, maps, tags and long numbers as Literals. */
+  /** Like `value`, but returns keywords, maps, tagged values and long numbers as Literals. */
   typedValue(depth = 0): unknown {
     this.#typed = true
     try {
@@ -142,22 +141,22 @@ export class FormReader {
       if (this.#dialect === 'json') this.#colon()
       if (this.#typed) entries.push([key, this.value(depth + 1)])
       else {
-        const name = nameOf(key)
+        const name = fieldNameOf(key)
         entries.push([name, TYPED_FIELDS.has(name) ? this.typedValue(depth + 1) : this.value(depth + 1)])
       }
     }
     this.at += 1
-    return this.#typed && this.#dialect === 'edn' ? ednMap(entries, nameOf) : Object.fromEntries(entries)
+    return this.#typed && this.#dialect === 'edn' ? ednMap(entries, fieldNameOf) : Object.fromEntries(entries)
   }
 
   #colon(): void {
-    const sign = this.skip()
-    if (sign === '') throw new Unfinished()
-    if (sign !== ':') throw new BadForm(this.at, 'a name without a colon after it')
+    const char = this.skip()
+    if (char === '') throw new Unfinished()
+    if (char !== ':') throw new BadForm(this.at, 'a name without a colon after it')
     this.at += 1
   }
 
-  /** `#{…}` a set, `#inst "…"`, `#jepsen.history.Op{…}`, `##Inf`. */
+  /** Reads a value that starts with `#`: a set `#{…}`, `#inst "…"`, `#jepsen.history.Op{…}` or `##Inf`. */
   #tagged(depth: number): unknown {
     this.at += 1
     const next = this.text.charAt(this.at)
@@ -174,30 +173,30 @@ export class FormReader {
   }
 
   #string(): string {
-    let plain = this.#plain(this.at + 1)
-    while (this.text.charAt(this.at) === '\\') plain += this.#escaped(this.at) + this.#plain(this.at)
+    let plain = this.#unescapedRun(this.at + 1)
+    while (this.text.charAt(this.at) === '\\') plain += this.#escaped(this.at) + this.#unescapedRun(this.at)
     if (this.at >= this.text.length) throw new Unfinished()
     this.at += 1
     return plain
   }
 
-  /** From here to the next quote or backslash; goes there. */
-  #plain(from: number): string {
+  /** Consumes and returns the text up to the next quote or backslash. */
+  #unescapedRun(from: number): string {
     PLAIN.lastIndex = from
     PLAIN.test(this.text)
     this.at = PLAIN.lastIndex
     return this.text.slice(from, this.at)
   }
 
-  /** The sign that an escape stands for; goes past it. */
+  /** Consumes an escape sequence and returns its character. */
   #escaped(at: number): string {
     const letter = this.text.charAt(at + 1)
     if (letter === '') throw new Unfinished()
     if (letter !== 'u') {
-      const sign = ESCAPES[letter]
-      if (sign === undefined) throw new BadForm(at, `no text has \\${letter} in it`)
+      const char = ESCAPES[letter]
+      if (char === undefined) throw new BadForm(at, `no text has \\${letter} in it`)
       this.at = at + 2
-      return sign
+      return char
     }
     const digits = this.text.slice(at + 2, at + 6)
     if (digits.length < 4) throw new Unfinished()
@@ -206,23 +205,23 @@ export class FormReader {
     return String.fromCharCode(Number.parseInt(digits, 16))
   }
 
-  #word(): unknown {
+  #atom(): unknown {
     const from = this.at
     const token = this.#token()
-    const known = this.#dialect === 'json' ? JSON_WORDS : EDN_WORDS
-    if (known.has(token)) return known.get(token)
+    const constants = this.#dialect === 'json' ? JSON_CONSTANTS : EDN_CONSTANTS
+    if (constants.has(token)) return constants.get(token)
     if (this.#dialect === 'json') {
-      const number = exactNumber(token)
+      const number = parseExactNumber(token)
       if (number === undefined) throw new BadForm(from, `${token === '' ? this.text.charAt(from) : token.slice(0, 20)} is no value of JSON`)
       return typeof number === 'number' ? number : this.#literal(number)
     }
     if (token === '') throw new BadForm(from, `nothing begins with ${this.text.charAt(from)}`)
     if (!/^[+-]?\d/.test(token)) return this.#literal(token)
-    const number = exactNumber(token.replace(/^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)[NM]$/, '$1')) ?? token
+    const number = parseExactNumber(token.replace(/^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)[NM]$/, '$1')) ?? token
     return typeof number === 'number' ? number : this.#literal(number)
   }
 
-  /** A word that reaches the end of the text may go on. */
+  /** Reads a token. Throws Unfinished at the end of the text, since the token may continue in the next chunk. */
   #token(): string {
     const pattern = TOKEN[this.#dialect]
     pattern.lastIndex = this.at
@@ -233,9 +232,9 @@ export class FormReader {
   }
 }
 
-/** The name of a field: `:process` and `"process"` are one. */
-function nameOf(given: unknown): string {
-  const key = given instanceof Literal ? given.toJSON() : given
+/** Normalizes a field name, so that `:process` and `"process"` are the same. */
+function fieldNameOf(rawKey: unknown): string {
+  const key = rawKey instanceof Literal ? rawKey.toJSON() : rawKey
   if (typeof key !== 'string') return JSON.stringify(key)
   return key.startsWith(':') ? key.slice(1) : key
 }

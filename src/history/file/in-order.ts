@@ -1,34 +1,35 @@
+/** Orders the events of an imported history by their timestamps. */
 import { BadHistory } from '../bad-history.ts'
 import { processLabel } from '../process-label.ts'
 import type { HistoryEvent } from '../types.ts'
 
-/** An event whose place in the history is not settled yet. `value` and `was` have the types of the file (`values.ts`). */
-export type Draft = { -readonly [Field in keyof HistoryEvent]: Field extends 'was' ? unknown : HistoryEvent[Field] }
+/** A mutable event during import. `value` and `was` still have the file's types (see `Literal`). */
+export type DraftEvent = { -readonly [Field in keyof HistoryEvent]: Field extends 'was' ? unknown : HistoryEvent[Field] }
 
-export interface Drafts {
-  readonly events: Draft[]
-  /** The file's line of each. */
+export interface DraftHistory {
+  readonly events: DraftEvent[]
+  /** The file's line number of each event. */
   readonly lines: number[]
 }
 
 /**
- * Line order is the clock, unless the times say otherwise: the logs of several clients, one after the other in a file, have the order of their times.
- * Then every entry must have one, and the entries of each process must stand in order. At a tie questions come first, so that operations which touch
- * count as concurrent; a client that asked in the moment of its last answer goes on as another process, from number `free` on.
+ * Keeps the line order unless the timestamps contradict it, as in concatenated client logs. Sorting requires a time on every entry,
+ * ascending within each process. At a tie invocations come first, so touching operations count as concurrent. A client that invokes at the
+ * instant of its last completion continues as a new process, numbered from `firstFreeProcess`.
  */
-export function inOrder(
-  given: Drafts & { readonly timeless: readonly number[] },
-  free: number,
+export function orderByTime(
+  draft: DraftHistory & { readonly timeless: readonly number[] },
+  firstFreeProcess: number,
   file: string,
-): Drafts & { readonly moved: boolean } {
-  const { events, lines, timeless } = given
+): DraftHistory & { readonly moved: boolean } {
+  const { events, lines, timeless } = draft
   if (timeless.length === events.length) return { events, lines, moved: false }
   const missing = new Set(timeless)
   let sorted = true
   let latest = Number.NEGATIVE_INFINITY
   for (const [at, event] of events.entries()) {
     if (missing.has(at)) {
-      // For people who read the verdict: it happened about then.
+      // Give an untimed event the previous timestamp, for display in the verdict.
       event.time = Math.max(latest, 0)
       continue
     }
@@ -42,12 +43,12 @@ export function inOrder(
       'has no time, and the lines with a time are not in its order: give each line a time, or put them in order and leave out the times'
     throw new BadHistory(lines[first] ?? 0, why, file)
   }
-  separateTouching(given, free, file)
-  const places = Uint32Array.from(events.keys())
+  splitTouchingOperations(draft, firstFreeProcess, file)
+  const order = Uint32Array.from(events.keys())
   const rank = (at: number): number => (events[at]?.type === 'invoke' ? 0 : 1)
-  places.sort((a, b) => (events[a]?.time ?? 0) - (events[b]?.time ?? 0) || rank(a) - rank(b) || a - b)
-  const moved: Drafts = { events: [], lines: [] }
-  for (const at of places) {
+  order.sort((a, b) => (events[a]?.time ?? 0) - (events[b]?.time ?? 0) || rank(a) - rank(b) || a - b)
+  const moved: DraftHistory = { events: [], lines: [] }
+  for (const at of order) {
     const [event, line] = [events[at], lines[at]]
     if (event === undefined || line === undefined) continue
     moved.events.push(event)
@@ -56,18 +57,21 @@ export function inOrder(
   return { ...moved, moved: true }
 }
 
-interface Client {
-  /** What its current operation is numbered. */
+interface ProcessState {
+  /** The process number assigned to the client's current operation. */
   process: number
   time: number
   line: number
   answered: boolean
 }
 
-/** Goes through each process in the order of the file. */
-function separateTouching({ events, lines }: Drafts, free: number, file: string): void {
-  const clients = new Map<number, Client>()
-  let next = free
+/**
+ * Assigns a new process number to an invocation with the same time as the client's previous completion. Throws BadHistory if a process's
+ * time goes backwards.
+ */
+function splitTouchingOperations({ events, lines }: DraftHistory, firstFreeProcess: number, file: string): void {
+  const clients = new Map<number, ProcessState>()
+  let next = firstFreeProcess
   for (const [at, event] of events.entries()) {
     const line = lines[at] ?? 0
     const client = clients.get(event.process)
@@ -89,8 +93,10 @@ function separateTouching({ events, lines }: Drafts, free: number, file: string)
   }
 }
 
-/** As logs of several clients do that were joined: each process has all its lines in one place, and two or more did several things. */
-export function standInBlocks(events: readonly Draft[]): boolean {
+/**
+ * Whether the history looks like concatenated client logs: each process's lines are contiguous, and at least two have several operations.
+ */
+export function looksConcatenated(events: readonly DraftEvent[]): boolean {
   const lines = new Map<number, number>()
   let last = -1
   for (const { process } of events) {

@@ -1,34 +1,34 @@
-/** An operation as Jepsen prints it for people, in history.txt and among the lines of its log: `3	:invoke	:write	4`. */
-import { BadForm, FormReader, Unfinished } from './forms.ts'
+/** Parses an operation as Jepsen prints it in history.txt and in its log: `3 :invoke :write 4`, separated by tabs. */
+import { BadForm, JsonEdnReader, Unfinished } from './forms.ts'
 
-/** The name of a process has a hundred characters at most: without a bound, a long word with colons in a log would be searched again from each of them. */
+/** The process name is limited to 100 characters, to avoid quadratic backtracking on long words with colons. */
 const OPERATION = /(?:^|[\s\]:])([\w:.-]{1,100})[ \t]+:(invoke|ok|fail|info)[ \t]+:?([^\s:]+)(?:[ \t]+(.*))?$/
 
-export interface PrintedOperation {
+export interface JepsenLogOperation {
   readonly fields: Record<string, unknown>
-  /** Nothing stands before it, as in history.txt. */
+  /** Whether the line has no log prefix, as in history.txt. */
   readonly bare: boolean
 }
 
-/** Null for a line that is no operation. Throws Unfinished or BadForm where its value cannot be read: Jepsen prints `nil` where there is none. */
-export function jepsenLine(text: string): PrintedOperation | null {
-  const found = OPERATION.exec(text)
-  if (found === null) return null
-  const [, process, type = '', f, rest = ''] = found
-  return { fields: { process, type, f, ...valueAndError(rest, type) }, bare: found.index === 0 && /^\S/.test(text) }
+/** Returns null if the line is not an operation. Throws Unfinished or BadForm if its value is missing or malformed. */
+export function parseJepsenLine(text: string): JepsenLogOperation | null {
+  const match = OPERATION.exec(text)
+  if (match === null) return null
+  const [, process, type = '', f, rest = ''] = match
+  return { fields: { process, type, f, ...valueAndError(rest, type) }, bare: match.index === 0 && /^\S/.test(text) }
 }
 
-/** The value stands first, and an error may follow. Where nothing is known or nothing happened, the error may stand there alone, in whatever words. */
+/** Parses a value and an optional error after it. For `fail` and `info`, the text may also be a free-form error alone. */
 function valueAndError(text: string, type: string): { readonly value: unknown; readonly error?: string } {
-  const reader = new FormReader(`${text}\n`, 'edn')
+  const reader = new JsonEdnReader(`${text}\n`, 'edn')
   try {
     const value = reader.typedValue()
-    const more = reader.text.slice(reader.at)
-    if (!/^ *(?:\t|\s*$)/.test(more)) throw new BadForm(reader.at, 'more than one value')
-    return more.trim() === '' ? { value } : { value, error: more.trim() }
+    const trailing = reader.text.slice(reader.at)
+    if (!/^ *(?:\t|\s*$)/.test(trailing)) throw new BadForm(reader.at, 'more than one value')
+    return trailing.trim() === '' ? { value } : { value, error: trailing.trim() }
   } catch (error) {
-    const told = error instanceof Unfinished || error instanceof BadForm
-    if (told && (type === 'fail' || type === 'info')) return { value: text, error: text }
+    const isSyntaxError = error instanceof Unfinished || error instanceof BadForm
+    if (isSyntaxError && (type === 'fail' || type === 'info')) return { value: text, error: text }
     throw error
   }
 }

@@ -1,27 +1,27 @@
 import { BadHistory } from '../bad-history.ts'
 import { mayHoldLongNumber } from './exact-number.ts'
-import { BadForm, FormReader, MAX_DEPTH, Unfinished } from './forms.ts'
-import type { Gathered } from './gathered.ts'
-import { Lines } from './lines.ts'
-import type { Reading } from './reading.ts'
+import { BadForm, JsonEdnReader, MAX_NESTING_DEPTH, Unfinished } from './forms.ts'
+import type { HistoryBuilder } from './gathered.ts'
+import { HistoryLineSplitter } from './lines.ts'
+import type { ChunkParser } from './reading.ts'
 
-/** An entry a line. */
-export function jsonLines(gathered: Gathered, file: string): Reading {
-  return new Lines(file, (text, line, ended) => {
+/** Returns a parser for JSON Lines, with one entry per line. */
+export function jsonLinesParser(builder: HistoryBuilder, file: string): ChunkParser {
+  return new HistoryLineSplitter(file, (text, line, ended) => {
     if (text.trim() === '') return
     let value: unknown
     try {
       value = JSON.parse(text)
-      // FormReader keeps long numbers exact, and refuses what is too deep.
-      if (mayHoldLongNumber(text) || (text.length > 2 * MAX_DEPTH && isDeeper(value, MAX_DEPTH)))
-        value = new FormReader(`${text}\n`, 'json').value()
+      // Reparse with JsonEdnReader, which keeps long numbers exact and rejects excessive nesting.
+      if (mayHoldLongNumber(text) || (text.length > 2 * MAX_NESTING_DEPTH && isDeeper(value, MAX_NESTING_DEPTH)))
+        value = new JsonEdnReader(`${text}\n`, 'json').value()
     } catch (error) {
       if (error instanceof BadForm) throw new BadHistory(line, error.message, file)
       if (ended || !isUnfinished(text)) throw new BadHistory(line, 'not JSON', file)
-      gathered.cut(text, line)
+      builder.addTruncated(text, line)
       return
     }
-    gathered.add(value, line)
+    builder.add(value, line)
   })
 }
 
@@ -32,7 +32,7 @@ function isDeeper(value: unknown, levels: number): boolean {
 
 function isUnfinished(text: string): boolean {
   try {
-    new FormReader(text, 'json').value()
+    new JsonEdnReader(text, 'json').value()
     return false
   } catch (error) {
     return error instanceof Unfinished

@@ -1,23 +1,23 @@
-/** Checks know a key by its name, but a key in a file may be any value: `1` and `"1"` are two keys, and need two names. */
-import type { Draft } from './in-order.ts'
-import { CANONICAL, canonicalText } from './values.ts'
+/** Gives each key of a history file a distinct string name. A key may be any value, and `1` and `"1"` are different keys. */
+import type { DraftEvent } from './in-order.ts'
+import { CANONICAL_MARKER, canonicalText } from './values.ts'
 
-/** Different for different keys. It holds while the file is read; `nameKeys` then makes it readable. */
+/** Returns a unique id for a key, used during import. `assignKeyNames` later replaces it with a readable name. */
 export function keyId(key: unknown): string | null {
   if (key === undefined || key === null) return null
-  return typeof key === 'string' && !key.startsWith(CANONICAL) ? key : CANONICAL + canonicalText(key)
+  return typeof key === 'string' && !key.startsWith(CANONICAL_MARKER) ? key : CANONICAL_MARKER + canonicalText(key)
 }
 
-export function showKeyId(id: string | null): string {
-  return String(id).replace(CANONICAL, '')
+export function formatKeyId(id: string | null): string {
+  return String(id).replace(CANONICAL_MARKER, '')
 }
 
-/** A text key gets quotes only if it would otherwise share its name with another key. */
-export function nameKeys(events: readonly Draft[]): void {
-  if (!events.some(({ key }) => key?.startsWith(CANONICAL))) return
+/** Replaces key ids with names. A string key is quoted only if its name would collide with another key's. */
+export function assignKeyNames(events: readonly DraftEvent[]): void {
+  if (!events.some(({ key }) => key?.startsWith(CANONICAL_MARKER))) return
   const ids = new Set<string>()
   for (const { key } of events) if (key !== null) ids.add(key)
-  const names = new Map([...ids].filter((id) => id.startsWith(CANONICAL)).map((id) => [id, showKeyId(id)]))
+  const names = new Map([...ids].filter((id) => id.startsWith(CANONICAL_MARKER)).map((id) => [id, formatKeyId(id)]))
   const taken = new Set(names.values())
   for (const id of ids) {
     if (names.has(id) || !taken.has(id)) continue

@@ -1,48 +1,48 @@
-/** Text in pieces to lines: each is handed over once it is whole, and looked through once. */
+/** Splits chunks of text into lines, in a single pass. */
 
 import { BadHistory } from '../bad-history.ts'
-import type { Reading } from './reading.ts'
+import type { ChunkParser } from './reading.ts'
 
-/** Characters. Beyond twice as many JavaScript has no text. */
-const LONGEST = 2 ** 28
+/** Half of V8's maximum string length. */
+const MAX_LINE_CHARS = 2 ** 28
 
-export class Lines implements Reading {
-  readonly #take: (text: string, line: number, ended: boolean) => void
+export class HistoryLineSplitter implements ChunkParser {
+  readonly #onLine: (text: string, line: number, ended: boolean) => void
   readonly #file: string
   #parts: string[] = []
   #length = 0
   #line = 0
-  /** The last piece ended with \r, which a \n may belong to. */
-  #halfEnd = false
+  /** Whether the last chunk ended with a carriage return, whose line feed may start the next chunk. */
+  #endedWithCarriageReturn = false
 
-  /** `line`: from 1. `ended`: false for a last line without an end of line. */
-  constructor(file: string, take: (text: string, line: number, ended: boolean) => void) {
+  /** `onLine` gets the 1-based line number. `ended` is false for a last line without a line terminator. */
+  constructor(file: string, onLine: (text: string, line: number, ended: boolean) => void) {
     this.#file = file
-    this.#take = take
+    this.#onLine = onLine
   }
 
-  push(piece: string): void {
-    if (piece === '') return
-    const rest = this.#halfEnd && piece.startsWith('\n') ? piece.slice(1) : piece
+  push(chunk: string): void {
+    if (chunk === '') return
+    const rest = this.#endedWithCarriageReturn && chunk.startsWith('\n') ? chunk.slice(1) : chunk
     const text = rest.includes('\r') ? rest.replace(/\r\n?/g, '\n') : rest
-    this.#halfEnd = piece.endsWith('\r')
+    this.#endedWithCarriageReturn = chunk.endsWith('\r')
     let from = 0
     for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', from)) {
-      this.#give(text.slice(from, end), true)
+      this.#emitLine(text.slice(from, end), true)
       from = end + 1
     }
     if (from === text.length) return
     this.#parts.push(text.slice(from))
     this.#length += text.length - from
-    if (this.#length > LONGEST) throw new BadHistory(this.#line + 1, `longer than ${LONGEST} characters`, this.#file)
+    if (this.#length > MAX_LINE_CHARS) throw new BadHistory(this.#line + 1, `longer than ${MAX_LINE_CHARS} characters`, this.#file)
   }
 
   end(): void {
-    if (this.#parts.length > 0) this.#give('', false)
+    if (this.#parts.length > 0) this.#emitLine('', false)
   }
 
-  /** `last`: the part of the line that is not in `#parts`. */
-  #give(last: string, ended: boolean): void {
+  /** Emits the buffered parts followed by `last` as one line. */
+  #emitLine(last: string, ended: boolean): void {
     let text = last
     if (this.#parts.length > 0) {
       text = this.#parts.join('') + last
@@ -50,6 +50,6 @@ export class Lines implements Reading {
       this.#length = 0
     }
     this.#line += 1
-    this.#take(text, this.#line, ended)
+    this.#onLine(text, this.#line, ended)
   }
 }

@@ -1,62 +1,61 @@
 import { BadHistory } from '../bad-history.ts'
 import { BadForm, Unfinished } from './forms.ts'
-import type { Gathered } from './gathered.ts'
-import { jepsenLine, type PrintedOperation } from './jepsen-line.ts'
-import { Lines } from './lines.ts'
-import type { Reading } from './reading.ts'
+import type { HistoryBuilder } from './gathered.ts'
+import { type JepsenLogOperation, parseJepsenLine } from './jepsen-line.ts'
+import { HistoryLineSplitter } from './lines.ts'
+import type { ChunkParser } from './reading.ts'
 
-const SHOWN = 40
+const MAX_QUOTED_CHARS = 40
 
-/** history.txt of Jepsen, where every line is an operation, or its log, where other lines stand between. */
-export class PrintedLines implements Reading {
-  readonly #lines: Lines
-  readonly #gathered: Gathered
+/** Parses Jepsen's history.txt, where every line is an operation, or its log, where other lines are skipped. */
+export class JepsenLogParser implements ChunkParser {
+  readonly #lines: HistoryLineSplitter
+  readonly #builder: HistoryBuilder
   readonly #file: string
-  /** The first line that is no operation. */
-  #other: { readonly line: number; readonly text: string } | null = null
-  #others = 0
-  /** Null before the first operation. */
+  #firstOtherLine: { readonly line: number; readonly text: string } | null = null
+  #otherLineCount = 0
+  /** Whether the file is a log and not history.txt; null before the first operation. */
   #isLog: boolean | null = null
 
-  constructor(gathered: Gathered, file: string) {
-    this.#gathered = gathered
+  constructor(builder: HistoryBuilder, file: string) {
+    this.#builder = builder
     this.#file = file
-    this.#lines = new Lines(file, (text, line, ended) => this.#take(text, line, ended))
+    this.#lines = new HistoryLineSplitter(file, (text, line, ended) => this.#parseLine(text, line, ended))
   }
 
-  push(piece: string): void {
-    this.#lines.push(piece)
+  push(chunk: string): void {
+    this.#lines.push(chunk)
   }
 
   end(): void {
     this.#lines.end()
-    if (this.#other !== null && this.#isLog !== true) throw this.#refusal(this.#other)
-    if (this.#others > 0) this.#gathered.leaveOut('line of a log', 'lines of a log', this.#others)
+    if (this.#firstOtherLine !== null && this.#isLog !== true) throw this.#formatError(this.#firstOtherLine)
+    if (this.#otherLineCount > 0) this.#builder.countSkipped('line of a log', 'lines of a log', this.#otherLineCount)
   }
 
-  #take(text: string, line: number, ended: boolean): void {
+  #parseLine(text: string, line: number, ended: boolean): void {
     if (text.trim() === '') return
-    let operation: PrintedOperation | null
+    let operation: JepsenLogOperation | null
     try {
-      operation = jepsenLine(text)
+      operation = parseJepsenLine(text)
     } catch (error) {
       if (!(error instanceof Unfinished || error instanceof BadForm)) throw error
       if (ended) throw new BadHistory(line, 'an operation whose value cannot be read (nil where there is none)', this.#file)
-      this.#gathered.cut(text, line)
+      this.#builder.addTruncated(text, line)
       return
     }
     if (operation !== null) {
       this.#isLog ??= !operation.bare
-      this.#gathered.add(operation.fields, line)
+      this.#builder.add(operation.fields, line)
       return
     }
-    this.#other ??= { line, text: text.trim() }
-    this.#others += 1
-    // Half an operation is no other line.
-    if (this.#isLog === false || /\t:[a-z]/.test(text)) throw this.#refusal({ line, text: text.trim() })
+    this.#firstOtherLine ??= { line, text: text.trim() }
+    this.#otherLineCount += 1
+    // Reject a damaged operation line instead of skipping it as log output.
+    if (this.#isLog === false || /\t:[a-z]/.test(text)) throw this.#formatError({ line, text: text.trim() })
   }
 
-  #refusal({ line, text }: { readonly line: number; readonly text: string }): BadHistory {
-    return new BadHistory(line, `not JSON, not EDN, and no operation as Jepsen prints it: ${text.slice(0, SHOWN)}`, this.#file)
+  #formatError({ line, text }: { readonly line: number; readonly text: string }): BadHistory {
+    return new BadHistory(line, `not JSON, not EDN, and no operation as Jepsen prints it: ${text.slice(0, MAX_QUOTED_CHARS)}`, this.#file)
   }
 }

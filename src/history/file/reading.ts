@@ -1,5 +1,5 @@
-/** One way to read a text that comes in pieces. */
-export interface Reading {
-  push(piece: string): void
+/** A streaming parser that receives its text in chunks. */
+export interface ChunkParser {
+  push(chunk: string): void
   end(): void
 }

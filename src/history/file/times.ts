@@ -1,24 +1,23 @@
 /**
- * The times of a history on one clock. Nanoseconds since 1970 are beyond what a JavaScript number tells apart, so all are counted from the first one,
- * where that is so far.
+ * Parses a history's timestamps. Nanoseconds since 1970 exceed the precision of a JavaScript number, so such times are made relative to the
+ * first one.
  */
-export class Times {
+export class TimestampParser {
   #base: bigint | null = null
 
-  /** Null for what is no time. */
-  read(given: unknown): number | null {
-    // A note that nobody gave a time says nothing of the clock.
-    if (given === 0) return 0
-    const exact = typeof given === 'string' && /^-?\d+$/.test(given) ? BigInt(given) : null
-    const near = exact === null ? given : Number(exact)
-    if (typeof near !== 'number' || !Number.isFinite(near)) return null
-    this.#base ??= exact === null || Number.isSafeInteger(near) ? 0n : exact
-    if (this.#base === 0n) return near
-    return Number((exact ?? BigInt(Math.round(near))) - this.#base)
+  read(raw: unknown): number | null {
+    // An untimed note has time 0, which must not become the base.
+    if (raw === 0) return 0
+    const exact = typeof raw === 'string' && /^-?\d+$/.test(raw) ? BigInt(raw) : null
+    const approximate = exact === null ? raw : Number(exact)
+    if (typeof approximate !== 'number' || !Number.isFinite(approximate)) return null
+    this.#base ??= exact === null || Number.isSafeInteger(approximate) ? 0n : exact
+    if (this.#base === 0n) return approximate
+    return Number((exact ?? BigInt(Math.round(approximate))) - this.#base)
   }
 
-  /** They are counted from the first, so earlier ones are below zero. */
-  get counted(): boolean {
+  /** Whether times are relative to the first timestamp, so that earlier ones are negative. */
+  get isRebased(): boolean {
     return this.#base !== null && this.#base !== 0n
   }
 }

@@ -1,26 +1,26 @@
 /**
- * The values of a history file, with their types: JSON values as JavaScript has them, and a Literal for what it has no type for. Two values are equal
- * exactly if their `canonicalText` is.
+ * The values of a history file: plain JSON values, and a Literal for each type that JSON lacks. Two values are equal exactly if their
+ * `canonicalText` is.
  */
 
 /** A keyword, symbol, character, ratio, EDN map or tagged value, or a number that JavaScript would round. */
 export class Literal {
-  /** Canonical, in the notation of the file. */
+  /** The canonical text, in the file's notation. */
   readonly text: string
   readonly #json: unknown
 
-  /** `json`: how JSON output shows it. */
+  /** `json` is the value's representation in JSON output. */
   constructor(text: string, json: unknown = text) {
     this.text = text
     this.#json = json
   }
 
   toJSON(): unknown {
-    return plainJson(this.#json)
+    return toPlainJson(this.#json)
   }
 }
 
-/** Sets and tagged vectors stay arrays, so that their elements are read like those of any list. This holds their opening and closing brackets. */
+/** The brackets of sets and tagged vectors. These stay plain arrays, so that their elements can be read like any list's. */
 const brackets = new WeakMap<readonly unknown[], readonly [string, string]>()
 const VECTOR = ['[', ']'] as const
 
@@ -30,7 +30,7 @@ export function ednSet(elements: readonly unknown[]): unknown[] {
   return sorted
 }
 
-/** `nameOf`: the name of a key in JSON output. Keys that would share a name keep their canonical text. */
+/** `nameOf` gives a key's name in JSON output. If names would collide, the keys' canonical texts are used. */
 export function ednMap(entries: readonly (readonly [unknown, unknown])[], nameOf: (key: unknown) => string): Literal {
   const texts = entries.map(([key, value]) => `${canonicalText(key)} ${canonicalText(value)}`)
   const distinct = new Set(entries.map(([key]) => nameOf(key))).size === entries.length
@@ -45,7 +45,10 @@ export function ednTagged(tag: string, value: unknown): unknown {
   return value
 }
 
-/** Readable, and the same for equal values: `"1"`, `1`, `:a`, `[1, 2]`, `#{1, 2}`, `{"a": 1}`. Map keys and set elements are sorted. */
+/**
+ * Returns readable text that is identical for equal values: `"1"`, `1`, `:a`, `[1, 2]`, `#{1, 2}`, `{"a": 1}`. Map keys and set elements
+ * are sorted.
+ */
 export function canonicalText(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value)
   if (typeof value !== 'object' || value === null) return String(value ?? null)
@@ -58,16 +61,16 @@ export function canonicalText(value: unknown): string {
   return `{${fields.join(', ')}}`
 }
 
-/** Without Literals: a keyword or a long number becomes text, an EDN map an object. */
-export function plainJson(value: unknown): unknown {
+/** Replaces Literals recursively: a keyword or long number becomes a string, and an EDN map an object. */
+export function toPlainJson(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (value instanceof Literal) return value.toJSON()
-  if (Array.isArray(value)) return value.map(plainJson)
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plainJson(field)]))
+  if (Array.isArray(value)) return value.map(toPlainJson)
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, toPlainJson(field)]))
 }
 
-/** A Unicode noncharacter. It marks a string as the canonical text of a value, where strings stand for values of any type. */
-export const CANONICAL = '\ufdd0'
+/** A Unicode noncharacter. As a prefix, it marks a string as the canonical text of some value. */
+export const CANONICAL_MARKER = '\ufdd0'
 
 function sortedByText(pairs: (readonly [string, unknown])[]): (readonly [string, unknown])[] {
   return pairs.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))

@@ -1,3 +1,4 @@
+/** Entry point of a Dynamo node's OS process. */
 import { dynamo } from '../../modes/dynamo/dynamo.ts'
 import { runNode } from '../main.ts'
 

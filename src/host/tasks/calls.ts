@@ -1,27 +1,27 @@
 /** Calls a job's map and reduce, which may be async or generators, and checks what they return. */
 import type { EncodedGroup } from '../../modes/mapreduce/functions.ts'
-import { BadOutput, decodeValues, describe, encodeKey, encodeValue, preview, typeTag } from '../../modes/mapreduce/values.ts'
-import { explain, whereDefined, whereThrown } from './locate.ts'
+import { BadOutput, decodeValues, describeValue, encodeKey, encodeValue, previewText, typeTag } from '../../modes/mapreduce/values.ts'
+import { findDefinitionSite, findThrowSite, formatUserError } from './locate.ts'
 import type { UserFunctions } from './own-functions.ts'
 
-/** Takes a pair. A promise means that map must wait, because the pairs are being written to disk. */
-export type Emit = (key: string, value: unknown) => Promise<void> | undefined
+/** Receives one key-value pair from map. Returns a promise if map must wait while the pairs are spilled to disk. */
+export type EmitPair = (key: string, value: unknown) => Promise<void> | undefined
 
-/** An error that already names its place, and passes unchanged through the call of map during which it occurred. */
+/** An error whose message already includes its location, so callers rethrow it without wrapping it. */
 export class TaskFailure extends Error {}
 
-const PAIRS = 'It must return a list of pairs, such as [[key, value]], or yield each pair'
+const PAIRS_HINT = 'It must return a list of pairs, such as [[key, value]], or yield each pair'
 
 /** Emits the pairs of one line. The result is a promise only if something has to be awaited: most lines need no turn of the event loop. */
-export function mapLine(functions: UserFunctions, line: string, emit: Emit): Promise<void> | undefined {
+export function mapLine(functions: UserFunctions, line: string, emit: EmitPair): Promise<void> | undefined {
   const returned = functions.map(line)
   return isThenable(returned)
     ? Promise.resolve(returned).then((pairs) => emitAll(functions, pairs, emit))
     : emitAll(functions, returned, emit)
 }
 
-function emitAll({ map }: UserFunctions, pairs: unknown, emit: Emit): Promise<void> | undefined {
-  if (pairs === undefined && lacksReturn(map)) throw new BadOutput(`nothing, because it has no return. ${PAIRS}`)
+function emitAll({ map }: UserFunctions, pairs: unknown, emit: EmitPair): Promise<void> | undefined {
+  if (pairs === undefined && lacksReturn(map)) throw new BadOutput(`nothing, because it has no return. ${PAIRS_HINT}`)
   // A bare `return`, and `condition && pairs`, skip the line.
   if (!pairs) return undefined
   if (typeof pairs === 'object' && Symbol.iterator in pairs) {
@@ -33,19 +33,19 @@ function emitAll({ map }: UserFunctions, pairs: unknown, emit: Emit): Promise<vo
     return undefined
   }
   if (typeof pairs === 'object' && Symbol.asyncIterator in pairs) return emitRest(pairs as AsyncIterable<unknown>, emit)
-  throw new BadOutput(`${describe(pairs)}. ${PAIRS}`)
+  throw new BadOutput(`${describeValue(pairs)}. ${PAIRS_HINT}`)
 }
 
-async function emitRest(pairs: Iterable<unknown> | AsyncIterable<unknown>, emit: Emit): Promise<void> {
+async function emitRest(pairs: Iterable<unknown> | AsyncIterable<unknown>, emit: EmitPair): Promise<void> {
   for await (const pair of pairs) await emitPair(pair, emit)
 }
 
-function emitPair(pair: unknown, emit: Emit): Promise<void> | undefined {
-  if (!Array.isArray(pair) || pair.length !== 2) throw new BadOutput(`${describe(pair)} in place of a pair. ${PAIRS}`)
+function emitPair(pair: unknown, emit: EmitPair): Promise<void> | undefined {
+  if (!Array.isArray(pair) || pair.length !== 2) throw new BadOutput(`${describeValue(pair)} in place of a pair. ${PAIRS_HINT}`)
   return emit(encodeKey(pair[0]), pair[1])
 }
 
-/** A function with a block for its body and no `return` in it cannot make a pair for any line. */
+/** Whether the function has a block body without any `return`, so that it can never produce a pair. */
 function lacksReturn(map: UserFunctions['map']): boolean {
   const source = String(map)
   return source.endsWith('}') && !/\breturn\b|\[native code\]/.test(source)
@@ -69,7 +69,7 @@ export async function reduceKey(
     if (result === undefined) throw new BadOutput('nothing. It must return a value for each key; use null for "no value"')
     return encode(result)
   } catch (error) {
-    throw await failure(functions, 'reduce', error, `key ${preview(key)}`)
+    throw await toTaskFailure(functions, 'reduce', error, `key ${previewText(key)}`)
   }
 }
 
@@ -81,21 +81,26 @@ async function onlyItem(generator: AsyncIterable<unknown>): Promise<unknown> {
 }
 
 /**
- * The values of a key as one, for `combine=on`. The reduce task will reduce that value again, so doing this must not change it. `verify` tests that,
- * which exposes a reduce that counts its values or wraps them.
+ * The combiner (`combine=on`): reduces a key's values to one on the map side. The reduce task reduces that value again, which must not
+ * change it. `verify` checks this, and so exposes a reduce that counts or wraps its values.
  */
 export async function combineGroup(functions: UserFunctions, [key, values]: EncodedGroup, verify: boolean): Promise<EncodedGroup> {
   const once = await reduceKey(functions, key, decodeValues(values), encodeValue)
   const twice = verify ? await reduceKey(functions, key, decodeValues([once]), encodeValue) : once
   if (twice === once) return [key, [once]]
-  const why = `${preview(twice)} for its own result ${preview(once)}, so it cannot be done in steps. Leave out combine=on`
-  throw await failure(functions, 'reduce', new BadOutput(why), `key ${preview(key)}`)
+  const why = `${previewText(twice)} for its own result ${previewText(once)}, so it cannot be done in steps. Leave out combine=on`
+  throw await toTaskFailure(functions, 'reduce', new BadOutput(why), `key ${previewText(key)}`)
 }
 
-/** Says what went wrong in a call, at which line of the user's code, and for which input. */
-export async function failure(functions: UserFunctions, name: keyof UserFunctions, error: unknown, input: string): Promise<TaskFailure> {
+/** Wraps an error from map or reduce in a TaskFailure that names the line of user code and the input. */
+export async function toTaskFailure(
+  functions: UserFunctions,
+  name: keyof UserFunctions,
+  error: unknown,
+  input: string,
+): Promise<TaskFailure> {
   if (error instanceof TaskFailure) return error
   const isOutput = error instanceof BadOutput
-  const place = (isOutput ? null : whereThrown(error)) ?? (await whereDefined(functions[name]))
-  return new TaskFailure(explain(isOutput ? `${name} returned ${error.message}` : error, place, input))
+  const place = (isOutput ? null : findThrowSite(error)) ?? (await findDefinitionSite(functions[name]))
+  return new TaskFailure(formatUserError(isOutput ? `${name} returned ${error.message}` : error, place, input))
 }

@@ -1,69 +1,69 @@
 /**
- * What a worker wants done with files. Pieces are read and written here, a little at a time; the functions of the job run in a child process, so that the node
- * hears and answers meanwhile. What the worker makes is in a folder of its own, which no later life of it uses.
+ * Executes a MapReduce worker's host tasks. Map output is read and written here in chunks; the job's functions run in a child process, so
+ * that the node stays responsive. A worker's local files are deleted when it restarts.
  */
 import { mkdirSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import type { Chore } from '../../machine/contract.ts'
-import type { ChoreWork, ReadAnswer } from '../../modes/mapreduce/by-host.ts'
-import { type Folders, pieceFile, sweep, takenFile } from './files.ts'
+import type { HostTask } from '../../machine/contract.ts'
+import type { HostTaskArgs, PartitionChunk } from '../../modes/mapreduce/by-host.ts'
+import { deleteJobFiles, fetchedPartitionFile, type JobFolders, mapOutputFile } from './files.ts'
 import { TaskRunner } from './task-runner.ts'
 
-/** So much of a piece goes in one message: a receiver has room for it at once. */
+/** Maximum bytes of map output in one message, small enough for the receiver to buffer. */
 const CHUNK_BYTES = 61_440
 
-type Task = ChoreWork['run'] & { readonly id: number }
+type QueuedTask = HostTaskArgs['run'] & { readonly id: number }
 
-export class Chores {
-  readonly #folders: Folders
-  readonly #done: (id: number, answer: unknown) => void
+export class HostTaskHandler {
+  readonly #folders: JobFolders
+  readonly #onDone: (id: number, answer: unknown) => void
   readonly #runner = new TaskRunner()
-  readonly #tasks: Task[] = []
+  readonly #tasks: QueuedTask[] = []
 
-  /** `dataDir`: of the node. What a job makes is deleted when it is over, and so stands apart from what a node keeps. */
+  /** `dataDir` is the node's data directory. Job files are temporary, so they are stored outside it. */
   constructor(dataDir: string, id: string, done: (id: number, answer: unknown) => void) {
-    const all = join(dirname(dirname(dataDir)), 'tasks')
-    this.#folders = { own: join(all, id), shared: join(all, 'shared') }
-    this.#done = done
+    const tasksDir = join(dirname(dirname(dataDir)), 'tasks')
+    this.#folders = { own: join(tasksDir, id), shared: join(tasksDir, 'shared') }
+    this.#onDone = done
     rmSync(this.#folders.own, { recursive: true, force: true })
   }
 
-  begin({ id, what, about }: Chore): void {
-    switch (what as keyof ChoreWork) {
+  begin({ id, what, about }: HostTask): void {
+    switch (what as keyof HostTaskArgs) {
       case 'run':
-        this.#tasks.push({ id, ...(about as ChoreWork['run']) })
-        if (this.#tasks.length === 1) this.#next()
+        this.#tasks.push({ id, ...(about as HostTaskArgs['run']) })
+        if (this.#tasks.length === 1) this.#runNext()
         break
       case 'stop':
-        this.#stop((about as ChoreWork['stop']).id)
+        this.#stop((about as HostTaskArgs['stop']).id)
         break
       case 'read':
-        void this.#read(about as ChoreWork['read']).then((answer) => this.#done(id, answer))
+        void this.#readPartition(about as HostTaskArgs['read']).then((answer) => this.#onDone(id, answer))
         break
       case 'take':
-        void this.#take(about as ChoreWork['take']).then(
-          () => this.#done(id, null),
-          (error: Error) => this.#done(id, `a piece cannot be kept: ${error.message}`),
+        void this.#storeChunk(about as HostTaskArgs['take']).then(
+          () => this.#onDone(id, null),
+          (error: Error) => this.#onDone(id, `a piece cannot be kept: ${error.message}`),
         )
         break
       case 'forget':
         this.#runner.stop()
         this.#tasks.length = 0
-        sweep(this.#folders, (about as ChoreWork['forget']).terms)
+        deleteJobFiles(this.#folders, (about as HostTaskArgs['forget']).terms)
     }
   }
 
-  // -- functions
+  // -- running tasks
 
-  #next(): void {
+  #runNext(): void {
     const [task] = this.#tasks
     if (task === undefined) return
     this.#runner.run({ terms: task.terms, order: task.order, folders: this.#folders }, (outcome) => {
       this.#tasks.shift()
       // The next task starts first, because `done` may queue another one.
-      this.#next()
-      this.#done(task.id, outcome)
+      this.#runNext()
+      this.#onDone(task.id, outcome)
     })
   }
 
@@ -73,14 +73,14 @@ export class Chores {
     this.#tasks.splice(at, 1)
     if (at > 0) return
     this.#runner.stop()
-    this.#next()
+    this.#runNext()
   }
 
-  // -- pieces
+  // -- shuffle
 
-  /** A piece that is not there was lost with an earlier life, or with the disk. */
-  async #read({ attempt, piece, at }: ChoreWork['read']): Promise<ReadAnswer> {
-    const file = await open(pieceFile(this.#folders, attempt, piece)).catch(() => null)
+  /** Reads a chunk of map output. Returns null bytes if the file was lost in a restart or a disk wipe. */
+  async #readPartition({ attempt, piece, at }: HostTaskArgs['read']): Promise<PartitionChunk> {
+    const file = await open(mapOutputFile(this.#folders, attempt, piece)).catch(() => null)
     if (file === null) return { bytes: null, size: 0 }
     try {
       const { size } = await file.stat()
@@ -92,9 +92,9 @@ export class Chores {
     }
   }
 
-  async #take({ reduce, map, at, bytes }: ChoreWork['take']): Promise<void> {
+  async #storeChunk({ reduce, map, at, bytes }: HostTaskArgs['take']): Promise<void> {
     mkdirSync(this.#folders.own, { recursive: true })
-    const file = await open(takenFile(this.#folders, reduce, map), at === 0 ? 'w' : 'r+')
+    const file = await open(fetchedPartitionFile(this.#folders, reduce, map), at === 0 ? 'w' : 'r+')
     try {
       await file.write(bytes, 0, bytes.length, at)
     } finally {

@@ -1,61 +1,61 @@
-/** One task over files, from its first byte to its last. */
+/** Executes one task of a job over files: split (`cut`), map, reduce or final merge (`join`). */
 import { mkdirSync, rmSync } from 'node:fs'
-import type { Order, Terms } from '../../modes/mapreduce/messages.ts'
-import { encodeResult, resultLine } from '../../modes/mapreduce/values.ts'
+import type { JobConfig, TaskAssignment } from '../../modes/mapreduce/messages.ts'
+import { encodeResult, formatResultLine } from '../../modes/mapreduce/values.ts'
 import { reduceKey } from './calls.ts'
-import { cut } from './cut.ts'
-import { type Folders, outputDraft, overflowFile, resultFile, takenFile } from './files.ts'
+import { splitInput } from './cut.ts'
+import { fetchedPartitionFile, type JobFolders, outputDraft, overflowFile, reduceOutputFile } from './files.ts'
 import { valuesByKey } from './key-values.ts'
-import { mapTask } from './map-task.ts'
+import { runMapTask } from './map-task.ts'
 import { loadFunctions, type UserFunctions } from './own-functions.ts'
-import { mergedGroups } from './sorted-groups.ts'
-import { writeWhole } from './whole-lines.ts'
+import { mergeSortedFiles } from './sorted-groups.ts'
+import { writeLinesAtomically } from './whole-lines.ts'
 
 export interface FileTask {
-  readonly terms: Terms
-  readonly order: Order
-  readonly folders: Folders
+  readonly terms: JobConfig
+  readonly order: TaskAssignment
+  readonly folders: JobFolders
 }
 
-/** Returns what the coordinator keeps of the task. Throws an Error that says why it cannot be done. */
-export async function doTask(task: FileTask, load = loadFunctions): Promise<string | null> {
+/** Returns the task's output for the coordinator's task table. Throws an Error that says why the task failed. */
+export async function executeTask(task: FileTask, load = loadFunctions): Promise<string | null> {
   const { terms, order, folders } = task
-  const ownName = `part-${order.attempt}`
+  const draftSuffix = `part-${order.attempt}`
   for (const folder of [folders.own, folders.shared]) mkdirSync(folder, { recursive: true })
   switch (order.kind) {
     case 'cut':
-      // A mistake in the file of functions should show before any work is done.
+      // Load the user's functions first, so that an error in them shows before any work is done.
       await load(terms.functions)
-      return String(await cut(terms, folders, ownName))
+      return String(await splitInput(terms, folders, draftSuffix))
     case 'map':
-      return String(await mapTask(task, await load(terms.functions)))
+      return String(await runMapTask(task, await load(terms.functions)))
     case 'reduce':
-      return String(await reduceTask(task, await load(terms.functions), ownName))
+      return String(await runReduceTask(task, await load(terms.functions), draftSuffix))
     case 'join':
-      return String(await joinTask(task, ownName))
+      return String(await runJoinTask(task, draftSuffix))
   }
 }
 
-/** Returns how many keys there are. */
-async function reduceTask({ terms, order, folders }: FileTask, functions: UserFunctions, ownName: string): Promise<number> {
-  const files = order.sources.map((_, map) => takenFile(folders, order.attempt, map))
-  const path = resultFile(folders, terms.request, order.number)
-  const keys = await writeWhole(path, `${path}.${ownName}`, async (write) => {
-    for (const [key, values] of valuesByKey(mergedGroups(files), overflowFile(folders, order.attempt)))
+/** Returns the number of keys reduced. */
+async function runReduceTask({ terms, order, folders }: FileTask, functions: UserFunctions, draftSuffix: string): Promise<number> {
+  const files = order.sources.map((_, map) => fetchedPartitionFile(folders, order.attempt, map))
+  const path = reduceOutputFile(folders, terms.request, order.number)
+  const keys = await writeLinesAtomically(path, `${path}.${draftSuffix}`, async (write) => {
+    for (const [key, values] of valuesByKey(mergeSortedFiles(files), overflowFile(folders, order.attempt)))
       write(`${JSON.stringify([key, [await reduceKey(functions, key, values, encodeResult)]])}\n`)
   })
   for (const file of files) rmSync(file)
   return keys
 }
 
-/** Merges all results into the output, sorted by key. Returns how many keys there are. */
-function joinTask({ terms, folders }: FileTask, ownName: string): Promise<number> {
+/** Merges the reduce outputs into the output file, sorted by key. Returns the number of keys. */
+function runJoinTask({ terms, folders }: FileTask, draftSuffix: string): Promise<number> {
   const { request, reducers } = terms
   const out = terms.out ?? ''
-  // The results stay until the job is over: this worker may die before the coordinator hears that the task is done.
-  const results = Array.from({ length: reducers }, (_, i) => resultFile(folders, request, i + 1))
+  // Keep the reduce outputs until the job ends: this worker may crash before the coordinator learns that the task is done.
+  const results = Array.from({ length: reducers }, (_, i) => reduceOutputFile(folders, request, i + 1))
   const produce = (write: (line: string) => void): void => {
-    for (const { key, values } of mergedGroups(results)) write(resultLine(key, values[0] as string))
+    for (const { key, values } of mergeSortedFiles(results)) write(formatResultLine(key, values[0] as string))
   }
-  return writeWhole(out, outputDraft(request, out, ownName), produce, true)
+  return writeLinesAtomically(out, outputDraft(request, out, draftSuffix), produce, true)
 }

@@ -1,65 +1,65 @@
-/** Where the files of a job are. */
+/** Paths and cleanup of a job's intermediate files. */
 import { createHash } from 'node:crypto'
 import { readdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { Terms } from '../../modes/mapreduce/messages.ts'
+import type { JobConfig } from '../../modes/mapreduce/messages.ts'
 
-export interface Folders {
-  /** Of this worker alone. */
+export interface JobFolders {
+  /** The worker's local folder, which is lost when the worker restarts. */
   readonly own: string
-  /** The store that all workers share: what is in it stays when one of them dies. */
+  /** The folder shared by all workers, which survives a crash (the role of GFS in the MapReduce paper). */
   readonly shared: string
 }
 
-/** What a map task made for one reduce task, counted from 0. */
-export function pieceFile({ own }: Folders, attempt: number, piece: number): string {
-  return join(own, `made-${attempt}-${piece}`)
+/** One partition (numbered from 0) of a map attempt's output. */
+export function mapOutputFile({ own }: JobFolders, attempt: number, partition: number): string {
+  return join(own, `made-${attempt}-${partition}`)
 }
 
-/** The same, as a reduce task has fetched it. */
-export function takenFile({ own }: Folders, reduce: number, map: number): string {
+/** A reduce attempt's local copy of its partition of one map task's output. */
+export function fetchedPartitionFile({ own }: JobFolders, reduce: number, map: number): string {
   return join(own, `taken-${reduce}-${map}`)
 }
 
-/** The values of a key that a reduce task cannot keep in memory. */
-export function overflowFile({ own }: Folders, reduce: number): string {
+/** Holds the values of a key that do not fit in a reduce task's memory. */
+export function overflowFile({ own }: JobFolders, reduce: number): string {
   return join(own, `overflow-${reduce}`)
 }
 
-/** The names of requests are not made for files. */
-function nameOf(request: string): string {
+/** A request name may contain characters that are unsafe in a file name, so it is hashed. */
+function requestHash(request: string): string {
   return createHash('sha256').update(request).digest('hex').slice(0, 16)
 }
 
-/** The output while it is written. It is hidden, so that a job over the same folder never reads it as input. */
-export function outputDraft(request: string, out: string, ownName: string): string {
-  return join(dirname(out), `${draftPrefix(request)}${ownName}`)
+/** The temporary file that is renamed to the output. It is hidden, so that a job over the same folder never reads it as input. */
+export function outputDraft(request: string, out: string, draftSuffix: string): string {
+  return join(dirname(out), `${draftPrefix(request)}${draftSuffix}`)
 }
 
 function draftPrefix(request: string): string {
-  return `.splitbrain-draft-${nameOf(request)}-`
+  return `.splitbrain-draft-${requestHash(request)}-`
 }
 
-/** Nobody wants what the job has left: its results, and drafts of workers that died while they wrote. */
-export function sweep({ own, shared }: Folders, { request, out }: Pick<Terms, 'request' | 'out'>): void {
+/** Deletes a finished job's intermediate files, including drafts left by crashed workers. */
+export function deleteJobFiles({ own, shared }: JobFolders, { request, out }: Pick<JobConfig, 'request' | 'out'>): void {
   rmSync(own, { recursive: true, force: true })
-  remove(shared, `${nameOf(request)}-`)
-  if (out !== null) remove(dirname(out), draftPrefix(request))
+  removeByPrefix(shared, `${requestHash(request)}-`)
+  if (out !== null) removeByPrefix(dirname(out), draftPrefix(request))
 }
 
-function remove(folder: string, beginning: string): void {
+function removeByPrefix(folder: string, prefix: string): void {
   try {
-    for (const name of readdirSync(folder)) if (name.startsWith(beginning)) rmSync(join(folder, name), { force: true })
+    for (const name of readdirSync(folder)) if (name.startsWith(prefix)) rmSync(join(folder, name), { force: true })
   } catch {
     // The folder of a mistaken out= may be missing, unreadable or a file. The job has reported that, and the server must live on.
   }
 }
 
-export function planFile({ shared }: Folders, request: string): string {
-  return join(shared, `${nameOf(request)}-plan`)
+export function planFile({ shared }: JobFolders, request: string): string {
+  return join(shared, `${requestHash(request)}-plan`)
 }
 
-/** What a reduce task made, counted from 1. */
-export function resultFile({ shared }: Folders, request: string, number: number): string {
-  return join(shared, `${nameOf(request)}-result-${number}`)
+/** The output of a reduce task (numbered from 1). */
+export function reduceOutputFile({ shared }: JobFolders, request: string, number: number): string {
+  return join(shared, `${requestHash(request)}-result-${number}`)
 }

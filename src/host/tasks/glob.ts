@@ -2,7 +2,7 @@
 
 const MAX_ALTERNATIVES = 1_000
 
-export function isPattern(text: string): boolean {
+export function isGlobPattern(text: string): boolean {
   return /[*?]|\[.+\]|\{.*,.*\}/s.test(text)
 }
 
@@ -38,13 +38,15 @@ export function expandBraces(pattern: string): string[] {
   return [...new Set(expanded)]
 }
 
-/** Matches one name, without slashes, in time proportional to the product of the two lengths. A leading dot must be spelled out. */
+/**
+ * Returns a matcher for one file name (no slashes) that runs in O(pattern length × name length). A wildcard does not match a leading dot.
+ */
 export function nameMatcher(pattern: string): (name: string) => boolean {
   const tokens = pattern.normalize('NFC').match(/\[[!^]?.[^\]]*\]|./gsu) ?? []
   return (name) => {
     if (name.startsWith('.') && !pattern.startsWith('.')) return false
     const characters = [...name.normalize('NFC')]
-    // After a mismatch the latest `*` takes one more character; earlier ones never need to.
+    // On a mismatch, backtrack: the latest `*` consumes one more character. Earlier stars never need to.
     let [star, starEnd, at] = [-1, 0, 0]
     for (let i = 0; i < characters.length; ) {
       const token = tokens[at]

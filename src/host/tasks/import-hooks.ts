@@ -8,19 +8,19 @@ import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compileFunction } from 'node:vm'
 import { transform } from 'sucrase'
-import { readScript, shownPath } from './user-files.ts'
+import { displayPath, readScript } from './user-files.ts'
 
-const IMPLIED_ENDINGS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
+const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
 
-function isUsers(url: string): boolean {
+function isUserFile(url: string): boolean {
   return url.startsWith('file:') && !url.includes('/node_modules/')
 }
 
 /** `./util` and `./util.js` may both mean `./util.ts`. */
 export const resolve: ResolveHook = (specifier, context, next) => {
   const { parentURL = '' } = context
-  if (!isUsers(parentURL) || !/^\.\.?(?:\/|$)/.test(specifier)) return next(specifier, context)
-  const candidates = [specifier, specifier.replace(/\.(m?)js$/, '.$1ts'), ...IMPLIED_ENDINGS.map((ending) => specifier + ending)]
+  if (!isUserFile(parentURL) || !/^\.\.?(?:\/|$)/.test(specifier)) return next(specifier, context)
+  const candidates = [specifier, specifier.replace(/\.(m?)js$/, '.$1ts'), ...IMPLIED_EXTENSIONS.map((extension) => specifier + extension)]
   const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
   if (found !== undefined) return next(found, context)
   const parent = fileURLToPath(parentURL)
@@ -28,22 +28,23 @@ export const resolve: ResolveHook = (specifier, context, next) => {
     readScript(parent)
       .split('\n')
       .findIndex((text) => text.includes(specifier)) + 1
-  throw new Error(`there is no file ${specifier} to import (${shownPath(parent)}${line > 0 ? `:${line}` : ''})`)
+  throw new Error(`there is no file ${specifier} to import (${displayPath(parent)}${line > 0 ? `:${line}` : ''})`)
 }
 
 export const load: LoadHook = (url, context, next) => {
   if (!url.startsWith('file:')) return next(url, context)
   const path = fileURLToPath(url)
-  const ending = extname(path)
-  if (ending === '.ts' || ending === '.mts') return { format: 'module', source: compile(path, readScript(path), true), shortCircuit: true }
-  if (!isUsers(url)) return next(url, context)
-  if (ending === '.json' && context.importAttributes.type === undefined)
+  const extension = extname(path)
+  if (extension === '.ts' || extension === '.mts')
+    return { format: 'module', source: compile(path, readScript(path), true), shortCircuit: true }
+  if (!isUserFile(url)) return next(url, context)
+  if (extension === '.json' && context.importAttributes.type === undefined)
     return { format: 'module', source: `export default JSON.parse(${JSON.stringify(readScript(path))})`, shortCircuit: true }
-  if (ending !== '.js' && ending !== '.mjs') return next(url, context)
+  if (extension !== '.js' && extension !== '.mjs') return next(url, context)
   const source = readScript(path)
   // A .js file with `export` is a module, whatever a package.json above it says.
-  if (ending === '.js' && isCommonJs(source)) return next(url, context)
-  // Parsed only to locate a syntax error: Node reports that of a module without file and line.
+  if (extension === '.js' && isCommonJs(source)) return next(url, context)
+  // Parse only to locate a syntax error, which Node reports without file and line for an ES module.
   compile(path, source, false)
   return { format: 'module', source, shortCircuit: true }
 }
@@ -57,11 +58,13 @@ function isCommonJs(source: string): boolean {
   }
 }
 
-function compile(path: string, source: string, isTyped: boolean): string {
+function compile(path: string, source: string, isTypeScript: boolean): string {
   try {
-    return transform(source, { transforms: isTyped ? ['typescript'] : [], disableESTransforms: true }).code
+    return transform(source, { transforms: isTypeScript ? ['typescript'] : [], disableESTransforms: true }).code
   } catch (error) {
     const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }
-    throw new Error(`syntax error: ${message.replace(/ \(\d+:\d+\)$/, '')} (${shownPath(path)}${loc === undefined ? '' : `:${loc.line}`})`)
+    throw new Error(
+      `syntax error: ${message.replace(/ \(\d+:\d+\)$/, '')} (${displayPath(path)}${loc === undefined ? '' : `:${loc.line}`})`,
+    )
   }
 }

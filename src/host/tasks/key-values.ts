@@ -4,14 +4,14 @@
  */
 import { closeSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import type { Group } from '../../modes/mapreduce/functions.ts'
+import type { KeyGroup } from '../../modes/mapreduce/functions.ts'
 import type { GroupLine } from './sorted-groups.ts'
 
-/** Of JSON text. Parsed, small objects take about twenty times as much. */
+/** Characters of JSON per key that stay in memory. Once parsed, small objects take about twenty times as much. */
 const MAX_RESIDENT_CHARACTERS = 2_000_000
 const MAX_CACHED_BLOCKS = 8
 
-/** Each key once, with its values. They are valid until the next key is asked for. */
+/** Yields each key with all its values. The values are valid only until the next key is requested. */
 export function* valuesByKey(
   lines: Iterator<GroupLine>,
   overflowPath: string,
@@ -21,12 +21,12 @@ export function* valuesByKey(
   while (next.done !== true) {
     const { key } = next.value
     const resident: unknown[] = []
-    let overflow: Overflow | null = null
+    let overflow: OverflowFile | null = null
     try {
       for (let characters = 0; next.done !== true && next.value.key === key; next = lines.next()) {
         if (characters < maxResidentCharacters) for (const value of next.value.values) resident.push(value)
         else {
-          overflow ??= new Overflow(overflowPath, resident.length)
+          overflow ??= new OverflowFile(overflowPath, resident.length)
           overflow.append(next.value)
         }
         characters += next.value.text.length
@@ -38,31 +38,31 @@ export function* valuesByKey(
   }
 }
 
-/** One line of a piece in the overflow file. */
-interface Block {
-  /** The indexes of its values: from `first` to before `end`. */
+/** The position of one group line in the overflow file. */
+interface OverflowBlock {
+  /** The block holds the values with indexes [first, end). */
   readonly first: number
   readonly end: number
   readonly offset: number
   readonly bytes: number
-  /** Reduce changed an object of it, and the change was dropped from the cache. */
+  /** Whether reduce mutated an object in this block and the change was lost on cache eviction. */
   isStale: boolean
 }
 
-interface Page {
-  readonly block: Block
+interface CachedBlock {
+  readonly block: OverflowBlock
   readonly text: string
-  readonly group: Group
+  readonly group: KeyGroup
 }
 
-class Overflow {
+class OverflowFile {
   readonly #path: string
   readonly #file: number
-  readonly #blocks: Block[] = []
-  /** The page that was read last comes first. */
-  readonly #cache: Page[] = []
+  readonly #blocks: OverflowBlock[] = []
+  /** Cached blocks, most recently loaded first. */
+  readonly #cache: CachedBlock[] = []
   #bytes = 0
-  /** Counts the resident values too. */
+  /** Total number of the key's values, including those in memory. */
   length: number
 
   constructor(path: string, residentCount: number) {
@@ -84,23 +84,23 @@ class Overflow {
     return group[1][index - block.first]
   }
 
-  #blockOf(index: number): Block {
+  #blockOf(index: number): OverflowBlock {
     let [low, high] = [0, this.#blocks.length - 1]
     while (low < high) {
       const middle = (low + high) >>> 1
-      if (index < (this.#blocks[middle] as Block).end) high = middle
+      if (index < (this.#blocks[middle] as OverflowBlock).end) high = middle
       else low = middle + 1
     }
-    return this.#blocks[low] as Block
+    return this.#blocks[low] as OverflowBlock
   }
 
-  #read(block: Block): Page {
+  #read(block: OverflowBlock): CachedBlock {
     if (block.isStale)
       throw new Error('reduce changed its values and read them again, but this key has too many to keep. Change a copy: [...values]')
     const bytes = Buffer.allocUnsafe(block.bytes)
     readSync(this.#file, bytes, 0, block.bytes, block.offset)
     const text = bytes.toString()
-    const page: Page = { block, text, group: JSON.parse(text) as Group }
+    const page: CachedBlock = { block, text, group: JSON.parse(text) as KeyGroup }
     const evicted = this.#cache.unshift(page) > MAX_CACHED_BLOCKS ? this.#cache.pop() : undefined
     if (evicted !== undefined) evicted.block.isStale = isChanged(evicted)
     return page
@@ -112,12 +112,12 @@ class Overflow {
   }
 }
 
-function isChanged({ group, text }: Page): boolean {
+function isChanged({ group, text }: CachedBlock): boolean {
   return group[1].some((value) => typeof value === 'object') && !isDeepStrictEqual(group, JSON.parse(text))
 }
 
-/** Reading goes to the overflow file. The first change, such as `sort` or `pop`, loads all values and makes it a plain array. */
-function pagedArray(array: unknown[], overflow: Overflow): unknown[] {
+/** An array proxy that reads from the overflow file. The first mutation, such as `sort` or `pop`, loads all values into the array. */
+function pagedArray(array: unknown[], overflow: OverflowFile): unknown[] {
   let isLoaded = false
   const loaded = (): unknown[] => {
     while (!isLoaded && array.length < overflow.length) array.push(overflow.at(array.length))

@@ -1,68 +1,71 @@
-/** A map task over files: its pairs are sorted in memory, spilled to disk when there are many, and merged into one piece for each reduce task. */
+/**
+ * A map task over files. Pairs are sorted in memory, spilled to disk when the buffer is full, and merged into one partition per reduce
+ * task.
+ */
 import { renameSync, rmSync } from 'node:fs'
-import { groupLines, Pieces } from '../../modes/mapreduce/functions.ts'
-import { combineGroup, type Emit, failure, mapLine, TaskFailure } from './calls.ts'
+import { groupLines, MapOutputBuffer } from '../../modes/mapreduce/functions.ts'
+import { combineGroup, type EmitPair, mapLine, TaskFailure, toTaskFailure } from './calls.ts'
 import { rangesOf } from './cut.ts'
 import type { FileTask } from './do-task.ts'
-import { pieceFile } from './files.ts'
-import { placeOfLine, readLines } from './input-lines.ts'
-import { explain } from './locate.ts'
+import { mapOutputFile } from './files.ts'
+import { lineLocation, readRangeLines } from './input-lines.ts'
+import { formatUserError } from './locate.ts'
 import type { UserFunctions } from './own-functions.ts'
-import { mergedGroups } from './sorted-groups.ts'
-import { writeWhole } from './whole-lines.ts'
+import { mergeSortedFiles } from './sorted-groups.ts'
+import { writeLinesAtomically } from './whole-lines.ts'
 
 const SPILL_BYTES = 48 * 1_048_576
-/** For this many keys of a task, `combine=on` is tested by a second call of reduce. */
+/** Number of keys per task for which the combiner is verified by a second call of reduce. */
 const VERIFIED_KEYS = 1_000
 
-/** Returns how many values travel to the reduce tasks. */
-export async function mapTask({ terms, order, folders }: FileTask, functions: UserFunctions, spillBytes = SPILL_BYTES): Promise<number> {
+/** Returns the number of values that are shuffled to the reduce tasks. */
+export async function runMapTask({ terms, order, folders }: FileTask, functions: UserFunctions, spillBytes = SPILL_BYTES): Promise<number> {
   const { reducers, combine, request } = terms
   const runs: string[][] = Array.from({ length: reducers }, () => [])
-  let pieces = new Pieces(reducers)
-  let travelling = 0
+  let buffer = new MapOutputBuffer(reducers)
+  let shuffledCount = 0
   let combined = 0
   const spill = async (): Promise<void> => {
-    for (const [piece, files] of runs.entries()) {
-      const file = `${pieceFile(folders, order.attempt, piece)}.${files.length}`
-      await writeWhole(file, `${file}.draft`, async (write) => {
-        for (const group of pieces.groups(piece))
+    for (const [partition, files] of runs.entries()) {
+      const file = `${mapOutputFile(folders, order.attempt, partition)}.${files.length}`
+      await writeLinesAtomically(file, `${file}.draft`, async (write) => {
+        for (const group of buffer.groups(partition))
           for (const line of groupLines(combine ? await combineGroup(functions, group, combined++ < VERIFIED_KEYS) : group)) write(line)
       })
       files.push(file)
     }
-    travelling += combine ? pieces.keys : pieces.pairs
-    pieces = new Pieces(reducers)
+    shuffledCount += combine ? buffer.keyCount : buffer.pairCount
+    buffer = new MapOutputBuffer(reducers)
   }
-  const emit: Emit = (key, value) => {
-    pieces.add(key, value)
-    if (pieces.bytes < spillBytes) return undefined
-    // A full disk is not a mistake of the line that map is working on.
-    return spill().catch((error: unknown) => Promise.reject(error instanceof TaskFailure ? error : new TaskFailure(explain(error))))
+  const emit: EmitPair = (key, value) => {
+    buffer.add(key, value)
+    if (buffer.bytes < spillBytes) return undefined
+    // Do not blame a spill error, such as a full disk, on the current input line.
+    return spill().catch((error: unknown) => Promise.reject(error instanceof TaskFailure ? error : new TaskFailure(formatUserError(error))))
   }
   for (const range of rangesOf(folders, request, order.number)) {
     let index = 0
-    for await (const lines of readLines(range))
+    for await (const lines of readRangeLines(range))
       for (const line of lines) {
         try {
           const pending = mapLine(functions, line, emit)
           if (pending !== undefined) await pending
         } catch (error) {
-          throw await failure(functions, 'map', error, `input ${await placeOfLine(range, index)}`)
+          throw await toTaskFailure(functions, 'map', error, `input ${await lineLocation(range, index)}`)
         }
         index++
       }
   }
   await spill()
-  for (const [piece, files] of runs.entries()) await mergeRuns(files, pieceFile(folders, order.attempt, piece))
-  return travelling
+  for (const [partition, files] of runs.entries()) await mergeRuns(files, mapOutputFile(folders, order.attempt, partition))
+  return shuffledCount
 }
 
 async function mergeRuns(files: readonly string[], path: string): Promise<void> {
   const [only, ...others] = files
   if (only !== undefined && others.length === 0) return renameSync(only, path)
-  await writeWhole(path, `${path}.draft`, (write) => {
-    for (const { text } of mergedGroups(files)) write(`${text}\n`)
+  await writeLinesAtomically(path, `${path}.draft`, (write) => {
+    for (const { text } of mergeSortedFiles(files)) write(`${text}\n`)
   })
   for (const file of files) rmSync(file)
 }

@@ -1,31 +1,31 @@
-/** How the files of a job's user are named in messages. */
+/** Helpers that name the user's files in error messages. */
 import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
-import { BadText, decodeText } from '../../util/text-decoding.ts'
-import { reasonOf } from '../failure.ts'
+import { decodeText, TextDecodingError } from '../../util/text-decoding.ts'
+import { systemReasonOf } from '../failure.ts'
 
-/** Relative to the working directory if it is inside it, as the user will have typed it. */
-export function shownPath(path: string): string {
+/** Returns the path relative to the working directory if it is inside it, as the user probably typed it. */
+export function displayPath(path: string): string {
   const inside = relative(process.cwd(), path)
   return inside === '..' || inside.startsWith('../') ? path : inside || '.'
 }
 
 /** Adds the file's name to an error of the decoder or of the system. Other errors pass unchanged. */
-export function unreadable(path: string, error: unknown): unknown {
-  if (error instanceof BadText) return new Error(error.in(shownPath(path)))
-  return error instanceof Error && 'errno' in error ? new Error(`${shownPath(path)} cannot be read: ${reasonOf(error)}`) : error
+export function toReadError(path: string, error: unknown): unknown {
+  if (error instanceof TextDecodingError) return new Error(error.in(displayPath(path)))
+  return error instanceof Error && 'errno' in error ? new Error(`${displayPath(path)} cannot be read: ${systemReasonOf(error)}`) : error
 }
 
 /** Runs `read`, with the file's name in its errors. */
-export function reading<T>(path: string, read: () => T): T {
+export function withPathInErrors<T>(path: string, read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw unreadable(path, error)
+    throw toReadError(path, error)
   }
 }
 
-/** Source code. Scripts with comments in Windows-1252 are common enough to be accepted. */
+/** Reads a source file. Falls back to Windows-1252, since scripts with comments in that encoding are common. */
 export function readScript(path: string): string {
-  return reading(path, () => decodeText(readFileSync(path), 'windows-1252').text)
+  return withPathInErrors(path, () => decodeText(readFileSync(path), 'windows-1252').text)
 }

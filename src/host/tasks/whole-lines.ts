@@ -1,4 +1,4 @@
-/** The job's own files (plan, pieces, results) as lines of UTF-8, read and written a block at a time. */
+/** Buffered reading and atomic writing of a job's intermediate files (plan, map output, reduce output) as lines of UTF-8. */
 import { closeSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 
 /** A reduce task reads up to 200 files side by side, each with a buffer of this size. */
@@ -6,21 +6,23 @@ const READ_BYTES = 65_536
 const WRITE_CHARACTERS = 262_144
 const LINE_FEED = 10
 
-/** The lines of a file that `writeWhole` wrote, without their line feeds. */
-export function* linesIn(path: string): Generator<string> {
+/** Yields the lines of a file written by `writeLinesAtomically`, without their line feeds. */
+export function* readFileLines(path: string): Generator<string> {
   const file = openSync(path, 'r')
   try {
     const buffer = Buffer.allocUnsafe(READ_BYTES)
-    let begun: Buffer[] = []
+    let partialLine: Buffer[] = []
     for (let count = readSync(file, buffer); count > 0; count = readSync(file, buffer)) {
       const block = buffer.subarray(0, count)
       let start = 0
       for (let end = block.indexOf(LINE_FEED); end >= 0; end = block.indexOf(LINE_FEED, start)) {
-        yield begun.length === 0 ? block.toString('utf8', start, end) : Buffer.concat([...begun, block.subarray(start, end)]).toString()
-        begun = []
+        yield partialLine.length === 0
+          ? block.toString('utf8', start, end)
+          : Buffer.concat([...partialLine, block.subarray(start, end)]).toString()
+        partialLine = []
         start = end + 1
       }
-      if (start < count) begun.push(Buffer.from(block.subarray(start)))
+      if (start < count) partialLine.push(Buffer.from(block.subarray(start)))
     }
   } finally {
     closeSync(file)
@@ -28,14 +30,14 @@ export function* linesIn(path: string): Generator<string> {
 }
 
 /**
- * Writes what `produce` hands over to `draft`, and renames that to `path` when it is complete. Two attempts at one file therefore never mix, and a
- * failed one leaves nothing. Returns the number of calls of `write`.
+ * Writes the lines from `produce` to `draft`, then renames it to `path`. Two attempts at one file therefore never mix, and a failed one
+ * leaves nothing behind. Returns the number of `write` calls.
  */
-export async function writeWhole(
+export async function writeLinesAtomically(
   path: string,
   draft: string,
   produce: (write: (line: string) => void) => void | Promise<void>,
-  synced = false,
+  shouldFsync = false,
 ): Promise<number> {
   const file = openSync(draft, 'w')
   let count = 0
@@ -49,7 +51,7 @@ export async function writeWhole(
       text = ''
     })
     writeFileSync(file, text)
-    if (synced) fsyncSync(file)
+    if (shouldFsync) fsyncSync(file)
     renameSync(draft, path)
   } finally {
     closeSync(file)

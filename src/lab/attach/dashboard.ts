@@ -1,18 +1,21 @@
-/** How a lab can be watched from another terminal, or why it cannot: that is never a reason for it not to open. */
-import { reasonOf } from '../../host/failure.ts'
+/** Opens the socket that `splitbrain top` attaches to. If that fails, the lab still starts and reports the reason. */
+import { systemReasonOf } from '../../host/failure.ts'
 import { stateFolder } from '../run/state-folder.ts'
-import { type Attachable, AttachServer } from './server.ts'
+import { type AttachableLab, AttachServer } from './server.ts'
 import { socketsFolder } from './sockets.ts'
 
-export interface Dashboard {
-  /** What to type in another terminal; null where there is no socket. */
+export interface DashboardEndpoint {
+  /** The command that attaches a dashboard from another terminal; null if there is no socket. */
   readonly command: string | null
-  /** For people: the command, or why there is none. */
+  /** Text for the user: the command, or the reason why there is no socket. */
   readonly words: string
   close(): void
 }
 
-export async function openDashboard(lab: Attachable, folder = socketsFolder(stateFolder(process.env))): Promise<Dashboard> {
+export async function openDashboardEndpoint(
+  lab: AttachableLab,
+  folder = socketsFolder(stateFolder(process.env)),
+): Promise<DashboardEndpoint> {
   try {
     const server = await AttachServer.open(lab, folder)
     const { command } = server
@@ -20,6 +23,6 @@ export async function openDashboard(lab: Attachable, folder = socketsFolder(stat
   } catch (error) {
     const path = error instanceof Error && 'path' in error ? `${error.path}: ` : ''
     const advice = path === '' ? '' : '; XDG_STATE_HOME names another place for it'
-    return { command: null, words: `none: ${path}${reasonOf(error)}${advice}`, close: () => {} }
+    return { command: null, words: `none: ${path}${systemReasonOf(error)}${advice}`, close: () => {} }
   }
 }

@@ -1,20 +1,20 @@
 /**
- * What a lab says to a dashboard that attaches: lines of JSON over a Unix socket. First who it is (`Hello`), then the whole picture (`Snapshot`)
- * twice a second, never differences, so that a reader may miss any of them; `bye` when it ends. It listens to nothing.
+ * The one-way protocol from a lab to attached dashboards: JSON lines over a Unix socket. The lab sends `hello`, then a full snapshot twice
+ * a second (never a diff, so a reader may miss any of them), and `bye` when it ends.
  */
 import type { HealthState } from '../../modes/mode.ts'
-import type { NodeFace } from '../../stream/events.ts'
-import type { Mark, Scene, Stretch, TempoPoint } from '../../stream/scene.ts'
+import type { SampledStatusRow } from '../../stream/events.ts'
+import type { OpenHealthInterval, Scene, SceneFaultMark, ThroughputPoint } from '../../stream/scene.ts'
 
-/** Another number: another meaning of some field. A field more is none. */
-export const PROTOCOL = 1
+/** Increment the version when a field changes its meaning. Adding a field needs no new version. */
+export const ATTACH_PROTOCOL_VERSION = 1
 export const SNAPSHOT_EVERY_MS = 500
-/** No snapshot is longer; the oldest of everything gives way. */
-export const MOST_SNAPSHOT_BYTES = 64 * 1024
-/** A lab line is never longer, whatever lab it is. */
-export const MOST_LINE_BYTES = 1024 * 1024
+/** Size limit of a snapshot. The oldest entries of each list are dropped to fit. */
+export const MAX_SNAPSHOT_BYTES = 64 * 1024
+/** Size limit of any protocol line, from any lab. */
+export const MAX_LINE_BYTES = 1024 * 1024
 
-export interface Hello {
+export interface AttachHello {
   readonly type: 'hello'
   readonly protocol: number
   readonly version: string
@@ -28,66 +28,69 @@ export interface Hello {
   readonly startedAt: string
 }
 
-/** Of `TempoPoint` what charts are drawn from. */
-export type TempoSlice = Omit<TempoPoint, 'sent'>
+/** The fields of a throughput sample that the charts need. */
+export type ThroughputSlice = Omit<ThroughputPoint, 'sent'>
 
-/** A line of the fault log: what was broken and mended, and what health made of it. */
-export interface LogLine {
+/** A line of the dashboard's fault log: a fault, its undoing, a health change or a finding. */
+export interface FaultLogLine {
   readonly atNs: number
-  readonly kind: Mark['kind'] | HealthState | 'finding'
+  readonly kind: SceneFaultMark['kind'] | HealthState | 'finding'
   readonly text: string
 }
 
-/** The part of a `Scene` that a dashboard shows, cut to what fits. */
-export interface Picture
+/** The subset of a `Scene` that a dashboard shows, truncated to fit in a snapshot. */
+export interface DashboardScene
   extends Pick<
     Scene,
     'nowNs' | 'mode' | 'seed' | 'bug' | 'tolerates' | 'leader' | 'term' | 'facts' | 'observed' | 'predicted' | 'faultCount' | 'block'
   > {
-  /** As in the scene. A lab of an earlier version does not say it. */
+  /** The mode's names for leader and term. Labs of earlier versions omit the field. */
   readonly led?: Scene['led']
-  /** Without the log strip. */
-  readonly nodes: readonly Omit<NodeFace, 'strip'>[]
+  /** The status row of each node, without its log strip. */
+  readonly nodes: readonly Omit<SampledStatusRow, 'strip'>[]
   readonly faults: readonly string[]
-  /** Beyond those in `faults`. */
+  /** Number of active faults that did not fit in `faults`. */
   readonly moreFaults: number
-  /** Without the start. */
-  readonly ribbon: readonly Stretch[]
-  readonly marks: readonly Mark[]
-  readonly tempo: readonly TempoSlice[]
-  /** Messages that nodes sent in a second, by type, over the last seconds; the most frequent first. */
+  /** The health timeline, without the startup phase. */
+  readonly ribbon: readonly OpenHealthInterval[]
+  readonly marks: readonly SceneFaultMark[]
+  readonly tempo: readonly ThroughputSlice[]
+  /** Messages per second that nodes sent in the last few seconds, by type, most frequent first. */
   readonly rates: readonly (readonly [type: string, perSecond: number])[]
-  readonly log: readonly LogLine[]
-  /** Rules that were broken, with their evidence. */
+  readonly log: readonly FaultLogLine[]
+  /** Violated invariants, with their evidence. */
   readonly broken: readonly { readonly name: string; readonly why: string }[]
-  /** How many rules are watched. */
+  /** Number of monitored invariants. */
   readonly rules: number
-  /** Of these, how many nobody could judge yet. */
+  /** Number of monitored invariants that have no verdict yet. */
   readonly unjudged: number
 }
 
-export interface Snapshot {
+export interface AttachSnapshot {
   readonly type: 'snapshot'
-  /** Counts up from 1 in a lab; what is left out was skipped. */
+  /** Sequence number, from 1 in each lab. A gap means that snapshots were skipped. */
   readonly seq: number
-  /** Another one after `reset`. */
+  /** The run folder, which changes on `reset`. */
   readonly folder: string
-  readonly picture: Picture
+  readonly picture: DashboardScene
 }
 
-export interface Bye {
+export interface AttachBye {
   readonly type: 'bye'
 }
 
-/** Answered instead of `Hello` to one reader too many. */
-export interface Busy {
+/** Sent instead of `hello` when the lab already has its maximum number of readers. */
+export interface AttachBusy {
   readonly type: 'busy'
 }
 
-export type LabLine = Hello | Snapshot | Bye | Busy
+export type AttachMessage = AttachHello | AttachSnapshot | AttachBye | AttachBusy
 
-/** Null for a line that no lab of this protocol says. What a lab says is trusted: the folder of its socket is the user's own. */
-export function parseLabLine(text: string): LabLine | null {
+/**
+ * Returns null for a line that is no message of this protocol. Fields are not validated, because only the user can write to the socket
+ * folder.
+ */
+export function parseAttachMessage(text: string): AttachMessage | null {
   let line: unknown
   try {
     line = JSON.parse(text)
@@ -95,6 +98,6 @@ export function parseLabLine(text: string): LabLine | null {
     return null
   }
   if (typeof line !== 'object' || line === null || !('type' in line)) return null
-  const known = line.type === 'hello' || line.type === 'snapshot' || line.type === 'bye' || line.type === 'busy'
-  return known ? (line as LabLine) : null
+  const isKnownType = line.type === 'hello' || line.type === 'snapshot' || line.type === 'bye' || line.type === 'busy'
+  return isKnownType ? (line as AttachMessage) : null
 }

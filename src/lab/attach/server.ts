@@ -1,4 +1,4 @@
-/** A lab's end of the line to dashboards. Read only, and free while nobody is attached. */
+/** The Unix socket server that streams a lab's scene to dashboards. It is read-only, and does no work while no dashboard is attached. */
 import { chmodSync } from 'node:fs'
 import { createServer, type Server, type Socket } from 'node:net'
 import { constants } from 'node:os'
@@ -6,36 +6,35 @@ import { join } from 'node:path'
 import { makeFolder } from '../../host/make-folder.ts'
 import { packageVersion } from '../../package.ts'
 import type { Scene } from '../../stream/scene.ts'
-import { toTypeElsewhere } from '../../to-type.ts'
-import { type Busy, type Bye, type Hello, PROTOCOL, SNAPSHOT_EVERY_MS } from './protocol.ts'
+import { commandHintForAnyFolder } from '../../to-type.ts'
+import { ATTACH_PROTOCOL_VERSION, type AttachBusy, type AttachBye, type AttachHello, SNAPSHOT_EVERY_MS } from './protocol.ts'
 import { snapshotLine } from './snapshot.ts'
-import { addressOf, liveSockets, removeSocket, socketName } from './sockets.ts'
+import { liveSockets, removeSocket, socketAddressOf, socketName } from './sockets.ts'
 
-/** The little it needs of a lab. */
-export interface Attachable {
+export interface AttachableLab {
   readonly scene: Scene
   readonly folder: string
   readonly setup: { readonly mode: string; readonly nodes: number; readonly seed: string }
-  /** On the clock of the scene. */
+  /** The current time on the scene's clock. */
   nowNs(): number
 }
 
-const MOST_READERS = 8
-/** A reader that has more than this before it is left out until it has read. */
-const MOST_UNREAD_BYTES = 64 * 1024
-/** Who talks to a line that does not listen is no dashboard. */
-const MOST_HEARD_BYTES = 64 * 1024
+const MAX_READERS = 8
+/** A reader with more unread bytes than this gets no snapshots until it catches up. */
+const MAX_UNREAD_BYTES = 64 * 1024
+/** Dashboards send nothing, so a peer that sends more than this is disconnected. */
+const MAX_RECEIVED_BYTES = 64 * 1024
 
-/** Sockets of this process, to be removed on every way out. */
-const ours = new Set<string>()
-let watching = false
-let labs = 0
+/** Socket paths of this process, removed on exit and on fatal signals. */
+const ownSockets = new Set<string>()
+let exitHandlersInstalled = false
+let labCount = 0
 
 export class AttachServer {
   readonly path: string
-  /** What to type in another terminal. */
+  /** The command that attaches a dashboard from another terminal. */
   readonly command: string
-  readonly #lab: Attachable
+  readonly #lab: AttachableLab
   readonly #server: Server
   readonly #readers = new Set<Socket>()
   readonly #startedAt = new Date().toISOString()
@@ -43,46 +42,46 @@ export class AttachServer {
   #timer: NodeJS.Timeout | null = null
   #seq = 0
 
-  /** Rejects with one sentence where there can be no socket. */
-  static async open(lab: Attachable, folder: string, everyMs: number = SNAPSHOT_EVERY_MS): Promise<AttachServer> {
-    labs += 1
-    const path = join(folder, socketName(process.pid, labs))
+  /** Rejects with a one-sentence reason if the socket cannot be created. */
+  static async open(lab: AttachableLab, folder: string, everyMs: number = SNAPSHOT_EVERY_MS): Promise<AttachServer> {
+    labCount += 1
+    const path = join(folder, socketName(process.pid, labCount))
     makeFolder(folder, 0o700)
-    // Who may open the folder may watch.
+    // The folder's permissions are the only access control.
     chmodSync(folder, 0o700)
     liveSockets(folder)
-    // Of an earlier process with this number.
+    // Remove a stale socket of an earlier process with the same pid.
     removeSocket(path)
-    const server = new AttachServer(lab, path, labs, everyMs)
+    const server = new AttachServer(lab, path, labCount, everyMs)
     await server.#listen()
     return server
   }
 
-  private constructor(lab: Attachable, path: string, number: number, everyMs: number) {
+  private constructor(lab: AttachableLab, path: string, number: number, everyMs: number) {
     this.#lab = lab
     this.path = path
     this.#everyMs = everyMs
-    this.command = toTypeElsewhere(`splitbrain top --lab ${process.pid}${number === 1 ? '' : `-${number}`}`)
-    this.#server = createServer((socket) => this.#welcome(socket))
-    // A dashboard keeps no lab alive.
+    this.command = commandHintForAnyFolder(`splitbrain top --lab ${process.pid}${number === 1 ? '' : `-${number}`}`)
+    this.#server = createServer((socket) => this.#accept(socket))
+    // An attached dashboard must not keep the lab's process alive.
     this.#server.unref()
   }
 
-  /** Says goodbye; the socket is gone when this returns. */
+  /** Sends `bye` to all readers. The socket file is removed before this returns. */
   close(): void {
     if (this.#timer !== null) clearInterval(this.#timer)
     this.#timer = null
-    for (const reader of this.#readers) say(reader, { type: 'bye' })
+    for (const reader of this.#readers) sendLastMessage(reader, { type: 'bye' })
     this.#server.close()
     removeSocket(this.path)
-    ours.delete(this.path)
+    ownSockets.delete(this.path)
   }
 
   #listen(): Promise<void> {
-    // Before it is there: a signal may come in between.
-    ours.add(this.path)
+    // Register the cleanup before the socket exists, because a signal may arrive in between.
+    ownSockets.add(this.path)
     removeOnExit()
-    const address = addressOf(this.path)
+    const address = socketAddressOf(this.path)
     this.#server.once('close', address.release)
     return new Promise((resolve, reject) => {
       this.#server.once('error', (error) => {
@@ -91,51 +90,51 @@ export class AttachServer {
       })
       this.#server.listen(address.path, () => {
         this.#server.removeAllListeners('error')
-        // A lab that can be watched no more goes on.
+        // A server error ends only the dashboard feed; the lab keeps running.
         this.#server.on('error', () => this.close())
         resolve()
       })
     })
   }
 
-  #welcome(socket: Socket): void {
+  #accept(socket: Socket): void {
     socket.unref()
     socket.on('error', () => socket.destroy())
-    if (this.#readers.size >= MOST_READERS) {
-      say(socket, { type: 'busy' })
+    if (this.#readers.size >= MAX_READERS) {
+      sendLastMessage(socket, { type: 'busy' })
       return
     }
-    let heard = 0
+    let receivedBytes = 0
     socket.on('data', (chunk) => {
-      heard += chunk.length
-      if (heard > MOST_HEARD_BYTES) socket.destroy()
+      receivedBytes += chunk.length
+      if (receivedBytes > MAX_RECEIVED_BYTES) socket.destroy()
     })
-    socket.on('close', () => this.#left(socket))
+    socket.on('close', () => this.#onDisconnect(socket))
     this.#readers.add(socket)
     socket.write(`${JSON.stringify(this.#hello())}\n`)
     socket.write(this.#snapshot())
-    this.#timer ??= setInterval(() => this.#tell(), this.#everyMs).unref()
+    this.#timer ??= setInterval(() => this.#broadcastSnapshot(), this.#everyMs).unref()
   }
 
-  #left(socket: Socket): void {
+  #onDisconnect(socket: Socket): void {
     this.#readers.delete(socket)
     if (this.#readers.size > 0 || this.#timer === null) return
     clearInterval(this.#timer)
     this.#timer = null
   }
 
-  #hello(): Hello {
+  #hello(): AttachHello {
     const { folder, setup } = this.#lab
     const { mode, nodes, seed } = setup
     const about = { version: packageVersion(), pid: process.pid, mode, nodes, seed, folder, startedAt: this.#startedAt }
-    return { type: 'hello', protocol: PROTOCOL, ...about }
+    return { type: 'hello', protocol: ATTACH_PROTOCOL_VERSION, ...about }
   }
 
-  #tell(): void {
-    const waiting = [...this.#readers].filter((reader) => reader.writableLength <= MOST_UNREAD_BYTES)
-    if (waiting.length === 0) return
+  #broadcastSnapshot(): void {
+    const readyReaders = [...this.#readers].filter((reader) => reader.writableLength <= MAX_UNREAD_BYTES)
+    if (readyReaders.length === 0) return
     const line = this.#snapshot()
-    for (const reader of waiting) reader.write(line)
+    for (const reader of readyReaders) reader.write(line)
   }
 
   #snapshot(): string {
@@ -144,28 +143,31 @@ export class AttachServer {
   }
 }
 
-/** One last line. A reader that does not read it is not waited for. */
-function say(socket: Socket, line: Bye | Busy): void {
+/** Sends a final message and closes the socket, without waiting for the reader. */
+function sendLastMessage(socket: Socket, line: AttachBye | AttachBusy): void {
   socket.end(`${JSON.stringify(line)}\n`)
 }
 
 function removeOnExit(): void {
-  if (watching) return
-  watching = true
-  process.on('exit', removeOurs)
-  for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, lastWord)
+  if (exitHandlersInstalled) return
+  exitHandlersInstalled = true
+  process.on('exit', removeOwnSockets)
+  for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM'] as const) process.on(signal, onFatalSignal)
 }
 
-/** A signal that nobody else hears ends the process without its `exit`: as it would have, only tidied up. */
-function lastWord(signal: NodeJS.Signals): void {
+/**
+ * An unhandled signal would end the process without an `exit` event. If no other handler exists, remove the sockets and re-raise the
+ * signal.
+ */
+function onFatalSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return
-  removeOurs()
-  process.off(signal, lastWord)
+  removeOwnSockets()
+  process.off(signal, onFatalSignal)
   process.kill(process.pid, signal)
-  // The first process of a container is ended by no signal that it does not hear.
+  // PID 1 of a container ignores signals for which it has no handler.
   if (process.pid === 1) process.exit(128 + constants.signals[signal])
 }
 
-function removeOurs(): void {
-  for (const path of ours) removeSocket(path)
+function removeOwnSockets(): void {
+  for (const path of ownSockets) removeSocket(path)
 }

@@ -1,32 +1,32 @@
 /**
- * Where labs can be met: a socket each in a folder of the user's own, named after process, lab and the place where that process number counts.
- * Machines and containers may share the folder; none touches the sockets of another.
+ * The per-user folder of lab sockets. A socket's name holds the pid, the lab's number and the pid namespace, so that hosts and containers
+ * can share the folder without removing each other's sockets.
  */
 import { closeSync, existsSync, openSync, readdirSync, statSync, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { procPath } from '../../host/proc.ts'
-import { placeOfPids, signalReaches } from '../../host/process-identity.ts'
+import { pidNamespaceId, processExists } from '../../host/process-identity.ts'
 
-/** macOS keeps 104 bytes for a socket's path, with the zero at its end; Linux keeps 108. */
-const MOST_PATH_BYTES = 103
-/** What killed labs of other places left, after a restart of the machine for one, is removed when it is so old. */
-const FORGOTTEN_MS = 30 * 24 * 3_600_000
+/** A socket path is limited to 104 bytes on macOS and 108 on Linux, including the terminating NUL. */
+const MAX_PATH_BYTES = 103
+/** Sockets of other pid namespaces (for example from before a reboot) are removed at this age. */
+const STALE_SOCKET_MS = 30 * 24 * 3_600_000
 
 export interface SocketAddress {
-  /** What `listen` and `connect` take. */
+  /** The path to pass to `listen` or `connect`. */
   readonly path: string
-  /** To be called when the socket is closed, or connected. */
+  /** Call this once the socket is connected or closed. */
   release(): void
 }
 
 /**
- * A socket by a path that is short enough: where the real one is not, Linux finds its folder by the number of an open file. Throws one sentence
- * where that does not work.
+ * Returns an address within the length limit of socket paths. On Linux, a long path is reached through /proc/self/fd; without /proc it
+ * throws.
  */
-export function addressOf(path: string): SocketAddress {
-  if (Buffer.byteLength(path) <= MOST_PATH_BYTES) return { path, release: () => {} }
+export function socketAddressOf(path: string): SocketAddress {
+  if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return { path, release: () => {} }
   if (!existsSync(procPath('self/fd')))
-    throw new Error(`the path ${path} is too long for a socket (${MOST_PATH_BYTES} bytes); a shorter XDG_STATE_HOME helps`)
+    throw new Error(`the path ${path} is too long for a socket (${MAX_PATH_BYTES} bytes); a shorter XDG_STATE_HOME helps`)
   const folder = openSync(dirname(path), 'r')
   let open = true
   return {
@@ -41,9 +41,9 @@ export function addressOf(path: string): SocketAddress {
 export interface LabSocket {
   readonly path: string
   readonly pid: number
-  /** The how manieth lab of its process. */
+  /** The lab's ordinal within its process, from 1. */
   readonly number: number
-  /** When it was made. */
+  /** The socket's creation time. */
   readonly madeMs: number
 }
 
@@ -52,39 +52,39 @@ export function socketsFolder(stateFolder: string): string {
 }
 
 export function socketName(pid: number, number: number): string {
-  return `${pid}-${number}-${placeOfPids()}.sock`
+  return `${pid}-${number}-${pidNamespaceId()}.sock`
 }
 
 const SOCKET_NAME = /^(\d{1,10})-(\d{1,6})(?:-([0-9a-f]{8}))?\.sock$/
 
-/** Null for what labs of this place do not make. Earlier versions named no place. */
+/** Returns null unless the path is a lab socket of this pid namespace. Names from earlier versions have no namespace and count as local. */
 export function parseSocketName(path: string): { readonly pid: number; readonly number: number } | null {
   const found = SOCKET_NAME.exec(basename(path))
-  if (found === null || (found[3] ?? placeOfPids()) !== placeOfPids()) return null
+  if (found === null || (found[3] ?? pidNamespaceId()) !== pidNamespaceId()) return null
   return { pid: Number(found[1]), number: Number(found[2]) }
 }
 
-/** Those of processes that live, the newest first. What a killed lab left behind is removed. */
+/** Lists the sockets of running labs, newest first, and removes those that killed labs left behind. */
 export function liveSockets(folder: string): readonly LabSocket[] {
-  return entries(folder)
+  return listFolder(folder)
     .flatMap((name): LabSocket[] => {
       const parsed = parseSocketName(name)
       const path = join(folder, name)
       if (parsed === null) {
-        if (SOCKET_NAME.test(name) && (madeAt(path) ?? Date.now()) < Date.now() - FORGOTTEN_MS) unlink(path)
+        if (SOCKET_NAME.test(name) && (createdAtMs(path) ?? Date.now()) < Date.now() - STALE_SOCKET_MS) unlink(path)
         return []
       }
-      if (!signalReaches(parsed.pid)) {
+      if (!processExists(parsed.pid)) {
         removeSocket(path)
         return []
       }
-      const madeMs = madeAt(path)
+      const madeMs = createdAtMs(path)
       return madeMs === null ? [] : [{ path, ...parsed, madeMs }]
     })
     .sort((a, b) => b.madeMs - a.madeMs || b.number - a.number)
 }
 
-/** Whether it is there or not. Nothing but what labs of this place make: the path may be one that somebody typed. */
+/** Removes the socket if it exists. The path may come from the user, so only lab sockets of this pid namespace are removed. */
 export function removeSocket(path: string): void {
   if (parseSocketName(path) !== null) unlink(path)
 }
@@ -93,11 +93,11 @@ function unlink(path: string): void {
   try {
     unlinkSync(path)
   } catch {
-    // It is gone already, or somebody else's.
+    // The socket is already gone, or belongs to another user.
   }
 }
 
-function entries(folder: string): readonly string[] {
+function listFolder(folder: string): readonly string[] {
   try {
     return readdirSync(folder)
   } catch {
@@ -105,7 +105,7 @@ function entries(folder: string): readonly string[] {
   }
 }
 
-function madeAt(path: string): number | null {
+function createdAtMs(path: string): number | null {
   try {
     return statSync(path).mtimeMs
   } catch {

@@ -1,64 +1,67 @@
-/** clock and disk: faults inside one machine that no network rule can make. */
-import { type ClockFault, type DiskFault, SOUND_DISK, STEADY_CLOCK } from '../../host/ipc.ts'
+/** Executes `clock` and `disk`: clock skew, clock drift and disk faults on individual nodes. */
+import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../host/ipc.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import { type Done, ok, Refusal } from '../answer.ts'
-import type { BendCommand } from '../language/ast.ts'
+import { type CommandOutcome, ok, Refusal } from '../answer.ts'
+import type { DisturbanceCommand } from '../language/ast.ts'
 import type { Run } from '../run/run.ts'
-import { keepsData, nodesOf, rememberLast, type Scope } from '../scope.ts'
+import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../scope.ts'
 
-type ClockCommand = Extract<BendCommand, { name: 'clock' }>
-type DiskCommand = Extract<BendCommand, { name: 'disk' }>
+type ClockCommand = Extract<DisturbanceCommand, { name: 'clock' }>
+type DiskCommand = Extract<DisturbanceCommand, { name: 'disk' }>
 
-export async function executeClock(scope: Scope, command: ClockCommand): Promise<Done> {
+export async function executeClock(scope: CommandScope, command: ClockCommand): Promise<CommandOutcome> {
   const { run } = scope
-  const { ids } = await nodesOf(scope, command.nodes)
+  const { ids } = await resolveNodes(scope, command.nodes)
   const names = ids.join(' ')
   for (const id of ids) {
-    const now = run.cluster.clockOf(id)
-    const wanted = bentClock(now, command.change)
-    const own = (): ClockFault => ({ ...now, skewMs: laidOver(run, `clock ${id}`, now.skewMs, wanted.skewMs) })
-    run.cluster.setClock([id], scope.author === 'chaos' ? own() : wanted)
+    const current = run.cluster.clockOf(id)
+    const wanted = changedClockFault(current, command.change)
+    const layered = (): ClockFault => ({ ...current, skewMs: layerChaosValue(run, `clock ${id}`, current.skewMs, wanted.skewMs) })
+    run.cluster.setClock([id], scope.author === 'chaos' ? layered() : wanted)
   }
-  run.faulted(`clock ${names} ${command.change.kind}`)
+  run.recordFault(`clock ${names} ${command.change.kind}`)
   if (command.change.kind === 'ok')
     return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'as others left them' : 'true again'}`)
-  rememberLast(scope, ids)
+  rememberLastTargets(scope, ids)
   return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
 }
 
-/** Chaos gives back what it found, unless somebody has set another amount since. `wanted`: zero takes back. */
-function laidOver({ chaosBends }: Run, what: string, now: number, wanted: number): number {
-  const before = chaosBends.get(what)
-  chaosBends.delete(what)
-  if (wanted === 0) return before?.laid === now ? before.found : now
-  chaosBends.set(what, { found: now, laid: wanted })
+/**
+ * Returns the value to set for a chaos fault. A `wanted` of 0 undoes the fault and restores the previous value, unless the user has changed
+ * it since.
+ */
+function layerChaosValue({ chaosOverrides: chaosBends }: Run, target: string, current: number, wanted: number): number {
+  const before = chaosBends.get(target)
+  chaosBends.delete(target)
+  if (wanted === 0) return before?.injected === current ? before.previous : current
+  chaosBends.set(target, { previous: current, injected: wanted })
   return wanted
 }
 
-function bentClock(now: ClockFault, change: ClockCommand['change']): ClockFault {
+function changedClockFault(current: ClockFault, change: ClockCommand['change']): ClockFault {
   switch (change.kind) {
     case 'ok':
-      return STEADY_CLOCK
+      return NO_CLOCK_FAULT
     case 'skew':
-      return { ...now, skewMs: change.ms }
+      return { ...current, skewMs: change.ms }
     case 'drift':
-      return { ...now, drift: change.fraction }
+      return { ...current, drift: change.fraction }
   }
 }
 
-export async function executeDisk(scope: Scope, { nodes, change }: DiskCommand): Promise<Done> {
+export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCommand): Promise<CommandOutcome> {
   const { run } = scope
-  const { ids } = await nodesOf(scope, nodes)
+  const { ids } = await resolveNodes(scope, nodes)
   const names = ids.join(' ')
-  const without = ids.find((id) => !keepsData(run, id))
-  if (without !== undefined) throw new Refusal(`${without} has no disk: it stores nothing`)
-  if (change.kind === 'flip') await run.turns.take(ids, () => flip(run, ids))
-  else for (const id of ids) bendOne(scope, id, change)
-  run.faulted(`disk ${names} ${change.kind}`)
-  if (change.kind !== 'ok') rememberLast(scope, ids)
+  const diskless = ids.find((id) => !hasDisk(run, id))
+  if (diskless !== undefined) throw new Refusal(`${diskless} has no disk: it stores nothing`)
+  if (change.kind === 'flip') await run.turns.runExclusive(ids, () => flipLogBit(run, ids))
+  else for (const id of ids) applyDiskChange(scope, id, change)
+  run.recordFault(`disk ${names} ${change.kind}`)
+  if (change.kind !== 'ok') rememberLastTargets(scope, ids)
   switch (change.kind) {
     case 'ok':
-      return ok(`the disks of ${names} ${scope.author === 'chaos' ? 'are as others left them' : repaired(run, ids)}`)
+      return ok(`the disks of ${names} ${scope.author === 'chaos' ? 'are as others left them' : repairText(run, ids)}`)
     case 'flip':
       return ok(`flipped one bit in the log of ${names}; it shows at the next restart, and wipe is the only cure`)
     case 'slow':
@@ -69,38 +72,38 @@ export async function executeDisk(scope: Scope, { nodes, change }: DiskCommand):
   }
 }
 
-function repaired({ cluster }: Run, ids: readonly EndpointId[]): string {
+function repairText({ cluster }: Run, ids: readonly EndpointId[]): string {
   const flipped = ids.filter((id) => cluster.hasFlippedBit(id)).join(' ')
   if (flipped === '') return 'are sound again'
   return `work, but that does not repair the flipped bit in the log of ${flipped}; only wipe ${flipped} does`
 }
 
-/** In their turn, so that no restart reads the disk before its damage is known. */
-async function flip(run: Run, ids: readonly EndpointId[]): Promise<void> {
+/** Call with the node locks held, so that no restart reads the disk before the damage is recorded. */
+async function flipLogBit(run: Run, ids: readonly EndpointId[]): Promise<void> {
   await run.cluster.flip(ids)
   for (const id of ids) run.damaged.set(id, 'disk flip')
 }
 
-function bendOne({ run, author }: Scope, id: EndpointId, change: DiskCommand['change']): void {
-  // Known before it strikes, for a node may halt on it at once.
+function applyDiskChange({ run, author }: CommandScope, id: EndpointId, change: DiskCommand['change']): void {
+  // Record the damage before injecting it, because the node may halt immediately.
   if (change.kind === 'full' || change.kind === 'fail') run.damaged.set(id, `disk ${change.kind}`)
-  const now = run.cluster.diskOf(id)
-  const wanted = bentDisk(now, change)
-  const own = (): DiskFault => ({ ...now, slowMs: laidOver(run, `disk ${id}`, now.slowMs, wanted.slowMs) })
-  run.cluster.setDisk([id], author === 'chaos' ? own() : wanted)
+  const current = run.cluster.diskOf(id)
+  const wanted = changedDiskFault(current, change)
+  const layered = (): DiskFault => ({ ...current, slowMs: layerChaosValue(run, `disk ${id}`, current.slowMs, wanted.slowMs) })
+  run.cluster.setDisk([id], author === 'chaos' ? layered() : wanted)
 }
 
-function bentDisk(now: DiskFault, change: DiskCommand['change']): DiskFault {
+function changedDiskFault(current: DiskFault, change: DiskCommand['change']): DiskFault {
   switch (change.kind) {
     case 'slow':
-      return { ...now, slowMs: change.ms }
+      return { ...current, slowMs: change.ms }
     case 'full':
-      return { ...now, full: true }
+      return { ...current, full: true }
     case 'fail':
-      return { ...now, fail: true }
+      return { ...current, fail: true }
     case 'ok':
-      return SOUND_DISK
+      return NO_DISK_FAULT
     case 'flip':
-      return now
+      return current
   }
 }

@@ -1,65 +1,65 @@
-/** Chaos at work: plans a fault, types it, holds it, types its undoing. */
+/** The loop behind `chaos start`: plans a fault, executes its command, waits for the hold time, then executes the undo command. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { ChaosFault } from '../language/ast.ts'
 import type { Run } from '../run/run.ts'
-import { pause } from '../scope.ts'
+import { abortableDelay } from '../scope.ts'
 import type { ChaosOptions, ChaosPlanner, PlannedFault } from './chaos.ts'
 
-/** Undone by a command to the victim's process. Networks, clocks and disks know themselves what is chaos's. */
-const OF_PROCESSES: readonly ChaosFault[] = ['kill', 'powercut', 'sleep']
+/** Faults that a process command undoes. Network, clock and disk faults track for themselves which part chaos injected. */
+const PROCESS_FAULTS: readonly ChaosFault[] = ['kill', 'powercut', 'sleep']
 
-/** Types one line as chaos would; resolves when it has ended, however it ended. Never rejects. */
-export type TypeLine = (line: string) => Promise<{ readonly ok: boolean; readonly text: string }>
+/** Executes one command line on behalf of chaos. Resolves when the command ends; never rejects. */
+export type ChaosLineExecutor = (line: string) => Promise<{ readonly ok: boolean; readonly text: string }>
 
-export class ChaosRun {
+export class ChaosRunner {
   readonly #stopping = new AbortController()
   readonly #planner: ChaosPlanner
   readonly #run: Run
-  readonly #type: TypeLine
+  readonly #executeLine: ChaosLineExecutor
   readonly #holding = new Set<Promise<void>>()
   readonly #loop: Promise<void>
   readonly #stuck: string[] = []
   #injected = 0
   #cancelled = false
 
-  constructor(run: Run, planner: ChaosPlanner, options: ChaosOptions, type: TypeLine) {
+  constructor(run: Run, planner: ChaosPlanner, options: ChaosOptions, executeLine: ChaosLineExecutor) {
     this.#planner = planner
     this.#run = run
-    this.#type = type
-    this.#loop = this.#work(options)
+    this.#executeLine = executeLine
+    this.#loop = this.#injectFaults(options)
   }
 
-  /** Faults that were confirmed to have happened. */
+  /** Number of faults whose command succeeded. */
   get injected(): number {
     return this.#injected
   }
 
-  /** Faults that could not be undone, and why. */
+  /** Undo commands that failed, each with its reason. */
   get stuck(): readonly string[] {
     return this.#stuck
   }
 
-  /** No new faults; those in force are undone. Resolves when all are. */
+  /** Stops injecting faults, and resolves once all active ones are undone. */
   async stop(): Promise<void> {
     this.#stopping.abort()
     await this.#loop
     await Promise.all(this.#holding)
   }
 
-  /** The run ends: nothing is undone, nothing more is typed. */
+  /** Stops without undoing any fault. Used when the run ends. */
   cancel(): void {
     this.#cancelled = true
     this.#stopping.abort()
   }
 
-  async #work(options: ChaosOptions): Promise<void> {
+  async #injectFaults(options: ChaosOptions): Promise<void> {
     const { signal } = this.#stopping
     while (!signal.aborted) {
-      await pause(options.everyMs, signal)
+      await abortableDelay(options.everyMs, signal)
       if (signal.aborted) return
-      const fault = this.#planner.next({ members: this.#run.cluster.ids, unwell: this.#unwell(options) })
+      const fault = this.#planner.next({ members: this.#run.cluster.ids, unwell: this.#impairedNodes(options) })
       if (fault === null) continue
-      const answer = await this.#type(fault.command)
+      const answer = await this.#executeLine(fault.command)
       if (!answer.ok) {
         this.#planner.ended(fault)
         continue
@@ -71,32 +71,32 @@ export class ChaosRun {
   }
 
   async #hold(fault: PlannedFault, holdMs: number): Promise<void> {
-    const left = this.#run.cluster.standingOf(fault.victim)
-    await pause(holdMs, this.#stopping.signal)
-    if (!this.#cancelled && this.#isOwn(fault, left)) await this.#undo(fault)
+    const stateAfterFault = this.#run.cluster.stateTokenOf(fault.victim)
+    await abortableDelay(holdMs, this.#stopping.signal)
+    if (!this.#cancelled && this.#stillOwns(fault, stateAfterFault)) await this.#undo(fault)
     this.#planner.ended(fault)
   }
 
-  /** A node that somebody else woke, restarted, killed again or removed in the meantime is not chaos's to mend. */
-  #isOwn({ kind, victim }: PlannedFault, left: string | null): boolean {
-    const standing = this.#run.cluster.standingOf(victim)
-    return standing !== null && (standing === left || !OF_PROCESSES.includes(kind))
+  /** Chaos does not undo a process fault if another command has since woken, restarted, killed or removed the node. */
+  #stillOwns({ kind, victim }: PlannedFault, stateAfterFault: string | null): boolean {
+    const standing = this.#run.cluster.stateTokenOf(victim)
+    return standing !== null && (standing === stateAfterFault || !PROCESS_FAULTS.includes(kind))
   }
 
   async #undo({ kind, undo, victim }: PlannedFault): Promise<void> {
-    const answer = await this.#type(undo)
-    // Whoever was killed while `wake` waited for its turn is another's to mend.
-    const left = kind === 'sleep' ? ['asleep'] : ['asleep', 'dead', 'restarting']
-    const isLeft = this.#run.views().some(({ id, state }) => id === victim && left.includes(state))
-    if (!answer.ok && isLeft) this.#stuck.push(`${undo}: ${answer.text}`)
+    const answer = await this.#executeLine(undo)
+    // If another command killed the node while `wake` waited for its lock, the failed undo does not count as stuck.
+    const downStates = kind === 'sleep' ? ['asleep'] : ['asleep', 'dead', 'restarting']
+    const isStillDown = this.#run.views().some(({ id, state }) => id === victim && downStates.includes(state))
+    if (!answer.ok && isStillDown) this.#stuck.push(`${undo}: ${answer.text}`)
   }
 
-  /** Those that are down; where a majority is to be kept also those that cannot be of it, cut off or without a vote. */
-  #unwell({ keep }: ChaosOptions): EndpointId[] {
+  /** Nodes that are down. With `keep=majority`, also nodes that are partitioned from a majority or cannot vote. */
+  #impairedNodes({ keep }: ChaosOptions): EndpointId[] {
     const { cluster, plan } = this.#run
     const majority = Math.floor(cluster.ids.length / 2) + 1
-    const isApart = (id: EndpointId): boolean => cluster.ids.filter((other) => plan.linked(id, other)).length < majority
-    const isLost = (id: EndpointId): boolean => keep === 'majority' && (this.#run.lostForGood(id) || isApart(id))
+    const isPartitioned = (id: EndpointId): boolean => cluster.ids.filter((other) => plan.isLinked(id, other)).length < majority
+    const isLost = (id: EndpointId): boolean => keep === 'majority' && (this.#run.lostForGood(id) || isPartitioned(id))
     return this.#run.views().flatMap(({ id, state }) => (state !== 'live' || isLost(id) ? [id] : []))
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Random faults under a budget. The planner only writes commands, the same ones a person types, so whatever chaos does can be
- * read in the events, repeated by hand and saved as a lab. At most one fault of a kind is in force at a time.
+ * Chooses random faults within a fault budget. The planner emits ordinary commands, so a chaos run can be read in the event stream,
+ * repeated by hand and saved as a lab. At most one fault of each kind is active at a time.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
@@ -10,7 +10,7 @@ export interface ChaosOptions {
   readonly faults: readonly ChaosFault[]
   readonly everyMs: number
   readonly holdMs: number
-  /** `majority`: never more nodes hurt at once than a majority can miss. `none`: no such care. */
+  /** With `majority`, chaos always leaves a majority of nodes working. With `none` there is no limit. */
   readonly keep: 'majority' | 'none'
 }
 
@@ -21,27 +21,27 @@ export interface PlannedFault {
   readonly undo: string
 }
 
-/** The cluster as chaos finds it: nodes come and go, and others hurt them too. */
-export interface Surroundings {
+/** The current state of the cluster. Membership changes, and the user injects faults too. */
+export interface ChaosClusterState {
   readonly members: readonly EndpointId[]
-  /** Those that are of no use to the others now. */
+  /** Nodes that cannot currently take part in a quorum. */
   readonly unwell: readonly EndpointId[]
 }
 
 /** Faults that share one undo (`heal`) cannot overlap. */
 const NETWORK_CUTS: readonly ChaosFault[] = ['cut', 'one-way']
-/** Faults that a cluster of one has too: it has no links to break. */
-const LONELY: readonly ChaosFault[] = ['kill', 'sleep', 'powercut', 'clock', 'disk']
-/** The victim cannot serve while it lasts; the others only slow or scramble. */
-const HURTING: readonly ChaosFault[] = ['kill', 'sleep', 'powercut', ...NETWORK_CUTS]
+/** Faults that need no link between nodes, and so apply to a single-node cluster. */
+const SINGLE_NODE_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'powercut', 'clock', 'disk']
+/** Faults that stop the victim from serving. The other kinds only slow it down or disturb its messages. */
+const DISABLING_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'powercut', ...NETWORK_CUTS]
 
-/** Whether a cluster of so many that is whole can have such a fault. */
-export function fits(kind: ChaosFault, keep: ChaosOptions['keep'], members: number): boolean {
-  if (members === 1 && !LONELY.includes(kind)) return false
-  return !HURTING.includes(kind) || mostHurt(keep, members) > 0
+/** Whether a healthy cluster of this size can have the fault within the budget. */
+export function isFaultPossible(kind: ChaosFault, keep: ChaosOptions['keep'], members: number): boolean {
+  if (members === 1 && !SINGLE_NODE_FAULTS.includes(kind)) return false
+  return !DISABLING_FAULTS.includes(kind) || maxDisabledNodes(keep, members) > 0
 }
 
-function mostHurt(keep: ChaosOptions['keep'], members: number): number {
+function maxDisabledNodes(keep: ChaosOptions['keep'], members: number): number {
   return keep === 'none' ? members : Math.floor((members - 1) / 2)
 }
 
@@ -59,17 +59,19 @@ export class ChaosPlanner {
     return [...this.#inForce]
   }
 
-  /** The next fault, or null when every kind is in force or the budget is spent. */
-  next({ members, unwell }: Surroundings): PlannedFault | null {
+  /** Returns the next fault, or null if every kind is already active or the budget is used up. */
+  next({ members, unwell }: ChaosClusterState): PlannedFault | null {
     const { faults, keep } = this.#options
-    const own = [...this.#inForce].flatMap(({ kind, victim }) => (HURTING.includes(kind) && members.includes(victim) ? [victim] : []))
-    const hurt = new Set([...unwell, ...own])
-    const victims = members.filter((id) => !hurt.has(id))
+    const ownVictims = [...this.#inForce].flatMap(({ kind, victim }) =>
+      DISABLING_FAULTS.includes(kind) && members.includes(victim) ? [victim] : [],
+    )
+    const disabled = new Set([...unwell, ...ownVictims])
+    const victims = members.filter((id) => !disabled.has(id))
     for (const kind of this.#random.shuffle(faults)) {
-      if (!fits(kind, keep, members.length) || this.#blocked(kind)) continue
+      if (!isFaultPossible(kind, keep, members.length) || this.#blocked(kind)) continue
       const victim = victims.length === 0 ? undefined : this.#random.pick(victims)
       if (victim === undefined) return null
-      if (HURTING.includes(kind) && hurt.size >= mostHurt(keep, members.length)) continue
+      if (DISABLING_FAULTS.includes(kind) && disabled.size >= maxDisabledNodes(keep, members.length)) continue
       const others = members.filter((id) => id !== victim)
       const fault = { kind, victim, ...this.#plan(kind, victim, others) }
       this.#inForce.add(fault)
@@ -89,7 +91,10 @@ export class ChaosPlanner {
 
   #plan(kind: ChaosFault, victim: EndpointId, others: readonly EndpointId[]): Pick<PlannedFault, 'command' | 'undo'> {
     const percent = this.#random.between(5, 30)
-    const bend = (setting: string, off: string) => ({ command: `link ${victim} | rest ${setting}`, undo: `link ${victim} | rest ${off}` })
+    const impairLink = (setting: string, off: string) => ({
+      command: `link ${victim} | rest ${setting}`,
+      undo: `link ${victim} | rest ${off}`,
+    })
     switch (kind) {
       case 'kill':
         return { command: `kill ${victim}`, undo: `restart ${victim}` }
@@ -102,15 +107,15 @@ export class ChaosPlanner {
       case 'one-way':
         return { command: `cut ${victim} -> ${this.#random.pick(others)}`, undo: 'heal' }
       case 'loss':
-        return bend(`loss=${percent}%`, 'loss=0%')
+        return impairLink(`loss=${percent}%`, 'loss=0%')
       case 'delay':
-        return bend(`delay=${percent}ms jitter=${percent}ms`, 'delay=0ms jitter=0ms')
+        return impairLink(`delay=${percent}ms jitter=${percent}ms`, 'delay=0ms jitter=0ms')
       case 'dup':
-        return bend(`dup=${percent}%`, 'dup=0%')
+        return impairLink(`dup=${percent}%`, 'dup=0%')
       case 'reorder':
-        return bend(`reorder=${percent}%`, 'reorder=0%')
+        return impairLink(`reorder=${percent}%`, 'reorder=0%')
       case 'corrupt':
-        return bend(`corrupt=${percent}%`, 'corrupt=0%')
+        return impairLink(`corrupt=${percent}%`, 'corrupt=0%')
       case 'clock':
         return { command: `clock ${victim} +${percent}s`, undo: `clock ${victim} ok` }
       case 'disk':

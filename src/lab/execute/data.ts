@@ -1,63 +1,63 @@
-/** put get del cas add mul append resolve, and what only the mode has: one operation of one client, through the shim. */
-import type { Request } from '../../history/types.ts'
+/** Executes `put`, `get`, `del`, `cas`, `add`, `mul`, `append`, `resolve` and a mode's own data commands, each as one client operation. */
+import type { OperationRequest } from '../../history/types.ts'
 import type { EndpointId, OperationResult } from '../../machine/contract.ts'
 import { formatDuration } from '../../machine/units.ts'
-import { kindOf } from '../../modes/kind-of.ts'
-import { type Done, fail, ok, Refusal, unknown, value } from '../answer.ts'
+import { helperKindOf } from '../../modes/kind-of.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown, value } from '../answer.ts'
 import type { DataCommand, DataOptions } from '../language/ast.ts'
-import { leftToHappen, wordOf } from '../language/which-command.ts'
+import { mayStillHappenSuffix, typedNameOf } from '../language/which-command.ts'
 import type { Run } from '../run/run.ts'
 import { FIRST_CLIENT } from '../run-options.ts'
-import { oneNode, type Scope } from '../scope.ts'
+import { type CommandScope, resolveOneNode } from '../scope.ts'
 
 const DEFAULT_TIMEOUT_MS = 3_000
 
-export async function executeData(scope: Scope, command: DataCommand): Promise<Done> {
-  const asked = { f: wordOf(command), key: command.key, value: operand(command) }
-  const { result, timeoutMs } = await askStore(scope, command.options, asked)
-  return answer(command, result, timeoutMs)
+export async function executeData(scope: CommandScope, command: DataCommand): Promise<CommandOutcome> {
+  const operation = { f: typedNameOf(command), key: command.key, value: operand(command) }
+  const { result, timeoutMs } = await invokeOperation(scope, command.options, operation)
+  return outcomeOf(command, result, timeoutMs)
 }
 
-/** In the name of the client, and through the node, that the options say. */
-export async function askStore(
-  scope: Scope,
+/** Invokes an operation as the client in `options.as`, through the node in `options.via`. */
+export async function invokeOperation(
+  scope: CommandScope,
   options: DataOptions,
-  asked: Pick<Request, 'f' | 'key' | 'value' | 'about'>,
+  operation: Pick<OperationRequest, 'f' | 'key' | 'value' | 'about'>,
 ): Promise<{ readonly result: OperationResult; readonly timeoutMs: number }> {
   const { run, session } = scope
-  const via = options.via === undefined ? undefined : await oneNode(scope, options.via, 'via')
-  if (via !== undefined) refuseDeciders(run, via)
-  const timeoutMs = (options.timeoutMs ?? usualTimeoutMs(run, options.own ?? {})) * session.patience
-  const unfit = unfitOptions(run, options.own ?? {})
-  if (unfit !== null) throw new Refusal(unfit)
+  const via = options.via === undefined ? undefined : await resolveOneNode(scope, options.via, 'via')
+  if (via !== undefined) refuseControlNode(run, via)
+  const timeoutMs = (options.timeoutMs ?? defaultTimeoutMs(run, options.own ?? {})) * session.patience
+  const problem = validateModeOptions(run, options.own ?? {})
+  if (problem !== null) throw new Refusal(problem)
   const request = {
-    ...asked,
+    ...operation,
     timeoutMs,
     ...(via === undefined ? {} : { via }),
     ...(options.own === undefined ? {} : { options: options.own }),
   }
-  // What is done in a moment goes on when somebody presses ctrl-c. What takes minutes would keep the client from anything else.
-  const until = usualTimeoutMs(run, options.own ?? {}) > DEFAULT_TIMEOUT_MS ? scope.signal : undefined
+  // Ctrl-C cancels only long-running operations, which would block the client for minutes. Short ones run to completion.
+  const until = defaultTimeoutMs(run, options.own ?? {}) > DEFAULT_TIMEOUT_MS ? scope.signal : undefined
   const result = await run.operate(options.as ?? FIRST_CLIENT, request, until)
   return { result, timeoutMs }
 }
 
-/** Monitors and the like decide, and would not answer. */
-function refuseDeciders({ mode }: Run, via: EndpointId): void {
-  const kind = kindOf(mode, via)
-  if (kind !== undefined && kind.inPath !== true) throw new Refusal(`${via} is a ${kind.name} and keeps no data; name a server`)
+/** Control-plane helpers such as the monitor serve no data, so `via=` may not name them. */
+function refuseControlNode({ mode }: Run, via: EndpointId): void {
+  const kind = helperKindOf(mode, via)
+  if (kind !== undefined && kind.inRequestPath !== true) throw new Refusal(`${via} is a ${kind.name} and keeps no data; name a server`)
 }
 
-function usualTimeoutMs({ mode }: Run, own: Readonly<Record<string, string>>): number {
-  const slow = (mode.dataOptions ?? []).filter(({ name }) => Object.hasOwn(own, name)).map(({ timeoutMs = 0 }) => timeoutMs)
+function defaultTimeoutMs({ mode }: Run, modeOptions: Readonly<Record<string, string>>): number {
+  const slow = (mode.dataOptions ?? []).filter(({ name }) => Object.hasOwn(modeOptions, name)).map(({ timeoutMs = 0 }) => timeoutMs)
   return Math.max(DEFAULT_TIMEOUT_MS, ...slow)
 }
 
-/** `r=4` for one operation is as wrong as it would be for the cluster: options that are settings too are judged as settings. */
-function unfitOptions({ mode, settings, cluster }: Run, own: Readonly<Record<string, string>>): string | null {
-  const named = Object.entries(own).filter(([name]) => Object.hasOwn(settings, name))
-  if (named.length === 0) return null
-  return mode.refuse?.({ ...settings, ...Object.fromEntries(named) }, cluster.ids.length) ?? null
+/** Validates options that override a setting (such as `r=4`) by the rules for that setting. Returns the problem, or null. */
+function validateModeOptions({ mode, settings, cluster }: Run, modeOptions: Readonly<Record<string, string>>): string | null {
+  const asSettings = Object.entries(modeOptions).filter(([name]) => Object.hasOwn(settings, name))
+  if (asSettings.length === 0) return null
+  return mode.validateSettings?.({ ...settings, ...Object.fromEntries(asSettings) }, cluster.ids.length) ?? null
 }
 
 function operand(command: DataCommand): string | readonly [string | null, string | null] | null {
@@ -78,34 +78,34 @@ function operand(command: DataCommand): string | readonly [string | null, string
   }
 }
 
-function answer(command: DataCommand, result: OperationResult, timeoutMs: number): Done {
+function outcomeOf(command: DataCommand, result: OperationResult, timeoutMs: number): CommandOutcome {
   const { siblings, note, context, facts } = result
-  const beside = {
+  const details = {
     ...(result.node === undefined ? {} : { node: result.node }),
     ...(note === undefined ? {} : { note }),
     ...(context === undefined ? {} : { context }),
     ...(facts === undefined ? {} : { facts }),
   }
-  const undone = notDone(result, timeoutMs, mayHappen(command))
-  if (undone !== null) return { ...undone, ...beside }
-  if (WITHOUT_VALUE.includes(command.name) || result.value === undefined) return { ...ok(), ...beside }
-  return { ...value(result.value ?? null), ...beside, ...(siblings === undefined ? {} : { siblings }) }
+  const failure = failureOutcome(result, timeoutMs, mayHappen(command))
+  if (failure !== null) return { ...failure, ...details }
+  if (WITHOUT_VALUE.includes(command.name) || result.value === undefined) return { ...ok(), ...details }
+  return { ...value(result.value ?? null), ...details, ...(siblings === undefined ? {} : { siblings }) }
 }
 
-/** Null: it is done. `mayHappen`: what to add where nobody knows. */
-export function notDone(
+/** Returns null if the operation succeeded. `mayHappen` is appended to the message when a timeout leaves the outcome unknown. */
+export function failureOutcome(
   { outcome, code = 'timeout', why = 'refused' }: OperationResult,
   timeoutMs: number,
   mayHappen: string,
-): Done | null {
+): CommandOutcome | null {
   if (outcome === 'ok') return null
-  const late = `no answer in ${formatDuration(timeoutMs)}`
-  if (outcome === 'info') return unknown(code, code === 'timeout' ? `${late}${mayHappen}` : why)
-  return fail(code, code === 'timeout' ? late : why)
+  const timeoutText = `no answer in ${formatDuration(timeoutMs)}`
+  if (outcome === 'info') return unknown(code, code === 'timeout' ? `${timeoutText}${mayHappen}` : why)
+  return fail(code, code === 'timeout' ? timeoutText : why)
 }
 
 function mayHappen(command: DataCommand): string {
-  const left = leftToHappen(wordOf(command))
+  const left = mayStillHappenSuffix(typedNameOf(command))
   if (left === '') return '; the value is not known'
   return command.name === 'mode-data' ? left : '; the write may still happen'
 }

@@ -1,26 +1,26 @@
-/** From a parsed command to the file that knows it. */
-import { quoted, toType } from '../../to-type.ts'
-import { type Done, ok, refused } from '../answer.ts'
+/** Dispatches a parsed command to the function that executes it. */
+import { commandHint, shellQuote } from '../../to-type.ts'
+import { type CommandOutcome, ok, refused } from '../answer.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/ast.ts'
-import { isData } from '../language/which-command.ts'
-import type { Scope } from '../scope.ts'
+import { isDataCommand } from '../language/which-command.ts'
+import type { CommandScope } from '../scope.ts'
 import { executeClock, executeDisk } from './bend.ts'
 import { executeClusterCommand } from './cluster-command.ts'
 import { executeData } from './data.ts'
 import { executeChaos, executeLoad } from './disturb.ts'
 import { executeHelp, executeLearn, executeReset, executeRunFile, executeSave } from './lab-words.ts'
-import { executeLook } from './look.ts'
-import { executeMembers } from './members.ts'
+import { executeInspection } from './look.ts'
+import { executeMembership } from './members.ts'
 import { executeModeCommand } from './mode-command.ts'
 import { executeNetwork } from './network.ts'
 import { executeProcess } from './processes.ts'
 import { executeRecover } from './recover.ts'
-import { executeSay } from './say.ts'
+import { executeAssertion } from './say.ts'
 import { executeTime } from './time.ts'
 
-export async function executeBody(lab: Lab, scope: Scope, command: ParsedCommand): Promise<Done> {
-  if (isData(command)) return executeData(scope, command)
+export async function dispatchCommand(lab: Lab, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
+  if (isDataCommand(command)) return executeData(scope, command)
   switch (command.name) {
     case 'kill':
     case 'restart':
@@ -34,7 +34,7 @@ export async function executeBody(lab: Lab, scope: Scope, command: ParsedCommand
     case 'remove':
     case 'promote':
     case 'transfer':
-      return executeMembers(scope, command)
+      return executeMembership(scope, command)
     case 'mode-cluster':
       return executeClusterCommand(scope, command)
     case 'partition':
@@ -75,13 +75,13 @@ export async function executeBody(lab: Lab, scope: Scope, command: ParsedCommand
     case 'offset':
     case 'check':
     case 'report':
-      return executeLook(scope, command)
+      return executeInspection(scope, command)
     case 'let':
     case 'expect':
     case 'always':
     case 'mark':
     case 'set':
-      return executeSay(scope, command, lab.always)
+      return executeAssertion(scope, command, lab.always)
     case 'reset':
       return executeReset(lab, command)
     case 'save':
@@ -93,8 +93,8 @@ export async function executeBody(lab: Lab, scope: Scope, command: ParsedCommand
     case 'learn':
       return executeLearn(command.theme)
     case 'play':
-      // The full screen opens it before the lab is asked.
-      return refused(`a lesson needs the full screen; from a shell: ${toType(`splitbrain play ${quoted(command.lesson)}`)}`)
+      // The TUI handles `play` itself, so this case is reached only without it.
+      return refused(`a lesson needs the full screen; from a shell: ${commandHint(`splitbrain play ${shellQuote(command.lesson)}`)}`)
     case 'quit':
     case 'nothing':
       return ok()

@@ -1,12 +1,16 @@
-/** chaos, load: what keeps going in the background. */
-import { seeded } from '../../machine/random.ts'
-import { type Done, fail, ok, Refusal } from '../answer.ts'
-import { type BendCommand, CHAOS_FAULTS } from '../language/ast.ts'
-import type { Scope } from '../scope.ts'
-import { ChaosPlanner, fits } from './chaos.ts'
-import { ChaosRun, type TypeLine } from './chaos-run.ts'
+/** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
+import { seededRandom } from '../../machine/random.ts'
+import { type CommandOutcome, fail, ok, Refusal } from '../answer.ts'
+import { CHAOS_FAULTS, type DisturbanceCommand } from '../language/ast.ts'
+import type { CommandScope } from '../scope.ts'
+import { ChaosPlanner, isFaultPossible } from './chaos.ts'
+import { type ChaosLineExecutor, ChaosRunner } from './chaos-run.ts'
 
-export async function executeChaos(scope: Scope, command: Extract<BendCommand, { name: 'chaos' }>, type: TypeLine): Promise<Done> {
+export async function executeChaos(
+  scope: CommandScope,
+  command: Extract<DisturbanceCommand, { name: 'chaos' }>,
+  executeLine: ChaosLineExecutor,
+): Promise<CommandOutcome> {
   const { run } = scope
   const { change } = command
   if (change.kind === 'stop') {
@@ -14,26 +18,26 @@ export async function executeChaos(scope: Scope, command: Extract<BendCommand, {
     const chaos = run.chaos
     run.chaos = null
     await chaos.stop()
-    return endOf(chaos)
+    return chaosStopOutcome(chaos)
   }
   if (run.chaos !== null) throw new Refusal('chaos is running already; chaos stop ends it')
   const options = { faults: change.faults, everyMs: change.everyMs, holdMs: change.holdMs, keep: change.keep }
-  const possible = CHAOS_FAULTS.filter((fault) => fits(fault, change.keep, run.cluster.ids.length))
+  const possible = CHAOS_FAULTS.filter((fault) => isFaultPossible(fault, change.keep, run.cluster.ids.length))
   if (!change.faults.some((fault) => possible.includes(fault))) {
     const spared = change.keep === 'majority' ? ' that keeps its majority; keep=none spares nobody, and' : ';'
     throw new Refusal(`no such fault in a cluster of ${run.cluster.ids.length}${spared} faults=${possible.join(',')} can happen`)
   }
-  const planner = new ChaosPlanner(options, seeded(`${run.options.seed}/chaos/${++run.chaosStarts}`))
-  run.chaos = new ChaosRun(run, planner, options, type)
+  const planner = new ChaosPlanner(options, seededRandom(`${run.options.seed}/chaos/${++run.chaosStarts}`))
+  run.chaos = new ChaosRunner(run, planner, options, executeLine)
   return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; undo: chaos stop`)
 }
 
-function endOf({ injected, stuck }: ChaosRun): Done {
+function chaosStopOutcome({ injected, stuck }: ChaosRunner): CommandOutcome {
   if (stuck.length === 0) return ok(`${injected} faults made and undone`)
   return fail('stuck', `${injected} faults made, ${stuck.length} not undone: ${stuck.join('; ')}`)
 }
 
-export async function executeLoad(scope: Scope, command: Extract<BendCommand, { name: 'load' }>): Promise<Done> {
+export async function executeLoad(scope: CommandScope, command: Extract<DisturbanceCommand, { name: 'load' }>): Promise<CommandOutcome> {
   const { run } = scope
   const { change } = command
   if (change.kind === 'stop') {

@@ -1,48 +1,48 @@
-/** What the commands about members have in common: whom they mean and ask, what they refuse, and how an answer reads. */
+/** Helpers shared by the membership commands: choosing nodes, refusing invalid changes and reading error results. */
 import type { EndpointId, OperationResult } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import { Refusal } from '../answer.ts'
 import { retireNode } from '../run/come-and-go.ts'
 import type { Run } from '../run/run.ts'
-import type { Scope } from '../scope.ts'
+import type { CommandScope } from '../scope.ts'
 
-/** In its turn, which nobody holds while the protocol is asked: a node that hands over its data can be killed like any other. */
-export function retire(run: Run, node: EndpointId): Promise<void> {
-  return run.turns.take([node], async () => {
+/** Stops a node under its lock. The lock is not held during the protocol request, so a draining node can still be killed. */
+export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {
+  return run.turns.runExclusive([node], async () => {
     if (run.cluster.ids.includes(node)) await retireNode(run, node)
   })
 }
 
-/** One that left is no member, so no set means it: the variable has its name all the same. */
-export function newcomer({ session }: Scope, named: string | { readonly variable: string }): EndpointId {
+/** Reads a variable directly, because it may name a node that has left, which set resolution would reject. */
+export function resolveJoiningNode({ session }: CommandScope, named: string | { readonly variable: string }): EndpointId {
   if (typeof named === 'string') return named
   const { variable } = named
   const value = session.variables.get(variable)
   const [id, ...others] = Array.isArray(value) ? value : [value]
   if (typeof id === 'string' && isNode(id) && others.length === 0) return id
-  const is = Array.isArray(value) ? value.join(' ') : (value ?? 'none')
-  throw new Refusal(value === undefined ? `nothing is named $${variable}` : `join takes one node, and $${variable} is ${is}`)
+  const valueText = Array.isArray(value) ? value.join(' ') : (value ?? 'none')
+  throw new Refusal(value === undefined ? `nothing is named $${variable}` : `join takes one node, and $${variable} is ${valueText}`)
 }
 
-export function refuseTaken({ run }: Scope, node: EndpointId): void {
+export function refuseExistingNode({ run }: CommandScope, node: EndpointId): void {
   if (run.cluster.ids.includes(node)) throw new Refusal(`${node} is there already; the nodes are ${run.cluster.ids.join(' ')}`)
 }
 
-export function liveBut({ run }: Scope, not: readonly EndpointId[]): EndpointId | null {
-  const found = run.views().find(({ id, state }) => state === 'live' && !not.includes(id) && !run.leaving.isOut(id))
+export function findLiveNodeExcept({ run }: CommandScope, excluded: readonly EndpointId[]): EndpointId | null {
+  const found = run.views().find(({ id, state }) => state === 'live' && !excluded.includes(id) && !run.leaving.isDraining(id))
   return found?.id ?? null
 }
 
-/** The settings may want more nodes, or fewer. */
-export function refuseCount({ run }: Scope, nodes: number, what: string): void {
-  const why = run.mode.refuse?.(run.settings, nodes) ?? null
-  if (why !== null) throw new Refusal(`${what}: ${why}`)
+/** Refuses the change if the settings do not allow a cluster of `nodes` nodes. */
+export function refuseInvalidClusterSize({ run }: CommandScope, nodes: number, action: string): void {
+  const why = run.mode.validateSettings?.(run.settings, nodes) ?? null
+  if (why !== null) throw new Refusal(`${action}: ${why}`)
 }
 
-export function codeOf({ code = 'timeout' }: OperationResult): string {
+export function errorCodeOf({ code = 'timeout' }: OperationResult): string {
   return code
 }
 
-export function whyOf({ why = 'no answer in time' }: OperationResult): string {
+export function errorReasonOf({ why = 'no answer in time' }: OperationResult): string {
   return why
 }

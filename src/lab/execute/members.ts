@@ -1,79 +1,94 @@
-/** Who belongs to the cluster. join: a process comes, and the protocol is asked to take it in. What goes is in leave.ts. */
+/** Dispatches the membership commands, and executes `join` for ring membership: starts a process and asks a seed node to admit it. */
 import type { EndpointId, OperationResult } from '../../machine/contract.ts'
-import { type Done, fail, ok, Refusal, unknown } from '../answer.ts'
-import type { MemberCommand } from '../language/ast.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../answer.ts'
+import type { MembershipCommand } from '../language/ast.ts'
 import { addNode } from '../run/come-and-go.ts'
-import { oneNode, type Scope } from '../scope.ts'
-import { leave, remove } from './leave.ts'
-import { executeLogged } from './logged-members.ts'
-import { codeOf, liveBut, newcomer, refuseCount, refuseTaken, retire, whyOf } from './member-answers.ts'
+import { type CommandScope, resolveOneNode } from '../scope.ts'
+import { executeLeave, executeRemove } from './leave.ts'
+import { executeLogBasedMembership } from './logged-members.ts'
+import {
+  errorCodeOf,
+  errorReasonOf,
+  findLiveNodeExcept,
+  refuseExistingNode,
+  refuseInvalidClusterSize,
+  resolveJoiningNode,
+  retireUnderLock,
+} from './member-answers.ts'
 
-/** It is answered when the join is known; the data comes after. */
+/** A join is acknowledged once the membership change is known; the data transfer follows later. */
 const JOIN_TIMEOUT_MS = 10_000
-/** Seeds that are asked one after another. */
-const MOST_SEEDS = 3
+/** Maximum number of seed nodes that one `join` tries in turn. */
+const MAX_SEEDS = 3
 
-export function executeMembers(scope: Scope, command: MemberCommand): Promise<Done> {
-  if (scope.run.mode.logsMembers === true) return executeLogged(scope, command)
+export function executeMembership(scope: CommandScope, command: MembershipCommand): Promise<CommandOutcome> {
+  if (scope.run.mode.membershipInLog === true) return executeLogBasedMembership(scope, command)
   switch (command.name) {
     case 'join':
       return join(scope, command)
     case 'leave':
-      return leave(scope, command)
+      return executeLeave(scope, command)
     case 'remove':
-      return remove(scope, command)
+      return executeRemove(scope, command)
     case 'promote':
     case 'transfer':
       throw new Refusal(`${command.name} is for a mode whose log says who belongs`)
   }
 }
 
-async function join(scope: Scope, { node: named, seed, timeoutMs }: Extract<MemberCommand, { name: 'join' }>): Promise<Done> {
+async function join(
+  scope: CommandScope,
+  { node: named, seed, timeoutMs }: Extract<MembershipCommand, { name: 'join' }>,
+): Promise<CommandOutcome> {
   const { run } = scope
-  const node = newcomer(scope, named)
-  // One that has not handed over all it has runs still: it need only be taken in again.
-  const runs = run.leaving.isOut(node)
-  const first = await run.turns.take([node], async () => {
-    if (!runs) refuseTaken(scope, node)
-    refuseCount(scope, run.cluster.ids.length + (runs ? 0 : 1), `${node} cannot join`)
-    const asked = seed === null ? liveBut(scope, [node]) : await seedNode(scope, await oneNode(scope, seed, 'seed='))
-    if (asked === null) throw new Refusal('no node is live that could be asked')
-    run.leaving.callOff(node, 'back')
-    if (!runs) await addNode(run, node)
-    return asked
+  const node = resolveJoiningNode(scope, named)
+  // A node that is still draining has a process: rejoin it, do not spawn one.
+  const isDraining = run.leaving.isDraining(node)
+  const first = await run.turns.runExclusive([node], async () => {
+    if (!isDraining) refuseExistingNode(scope, node)
+    refuseInvalidClusterSize(scope, run.cluster.ids.length + (isDraining ? 0 : 1), `${node} cannot join`)
+    const seedId = seed === null ? findLiveNodeExcept(scope, [node]) : await seedNode(scope, await resolveOneNode(scope, seed, 'seed='))
+    if (seedId === null) throw new Refusal('no node is live that could be asked')
+    run.leaving.cancel(node, 'back')
+    if (!isDraining) await addNode(run, node)
+    return seedId
   })
-  const { result, through } = await joinThrough(scope, node, first, seed === null ? MOST_SEEDS : 1, timeoutMs)
+  const { result, through } = await joinThrough(scope, node, first, seed === null ? MAX_SEEDS : 1, timeoutMs)
   if (result.outcome === 'ok') return ok(`${node} joined through ${through}; undo: leave ${node}`)
-  // Nobody knows whether it is in: a node that others may count on stays.
-  if (result.outcome === 'info') return unknown(codeOf(result), `${whyOf(result)}; ${node} runs and may still come in; undo: leave ${node}`)
-  if (!runs) await retire(run, node)
-  return fail(codeOf(result), whyOf(result))
+  // The join may have taken effect, so keep the process: other nodes may count on it.
+  if (result.outcome === 'info')
+    return unknown(errorCodeOf(result), `${errorReasonOf(result)}; ${node} runs and may still come in; undo: leave ${node}`)
+  if (!isDraining) await retireUnderLock(run, node)
+  return fail(errorCodeOf(result), errorReasonOf(result))
 }
 
-/** A seed that nobody named may leave or die in the same moment: then another is asked. */
+/** Tries up to `maxSeeds` seeds, because an automatically chosen seed may leave or die during the request. */
 async function joinThrough(
-  scope: Scope,
+  scope: CommandScope,
   node: EndpointId,
   first: EndpointId,
-  most: number,
+  maxSeeds: number,
   timeoutMs: number | undefined,
 ): Promise<{ readonly result: OperationResult; readonly through: EndpointId }> {
   const { run, session } = scope
-  const asked = [first]
+  const triedSeeds = [first]
   const nowMs = (): number => run.clock.nowNs() / 1e6
   const endMs = timeoutMs === undefined ? null : nowMs() + timeoutMs * session.patience
-  for (let through = first, unsure = false; ; asked.push(through)) {
+  for (let through = first, mayHaveJoined = false; ; triedSeeds.push(through)) {
     const leftMs = endMs === null ? JOIN_TIMEOUT_MS * session.patience : Math.max(1, Math.ceil(endMs - nowMs()))
-    const result = await run.members.ask('join', { node, seed: through, timeoutMs: leftMs })
-    unsure ||= result.outcome === 'info'
-    const next = result.outcome === 'ok' || result.code !== 'no-change' || asked.length === most ? null : liveBut(scope, [node, ...asked])
-    // What an earlier one may have brought about no later one can rule out.
-    if (next === null) return { result: result.outcome === 'fail' && unsure ? { ...result, outcome: 'info' } : result, through }
+    const result = await run.members.send('join', { node, seed: through, timeoutMs: leftMs })
+    mayHaveJoined ||= result.outcome === 'info'
+    const next =
+      result.outcome === 'ok' || result.code !== 'no-change' || triedSeeds.length === maxSeeds
+        ? null
+        : findLiveNodeExcept(scope, [node, ...triedSeeds])
+    // If an earlier attempt was indeterminate, a later failure does not prove that the join had no effect.
+    if (next === null) return { result: result.outcome === 'fail' && mayHaveJoined ? { ...result, outcome: 'info' } : result, through }
     through = next
   }
 }
 
-async function seedNode({ run }: Scope, seed: EndpointId): Promise<EndpointId> {
+async function seedNode({ run }: CommandScope, seed: EndpointId): Promise<EndpointId> {
   const state = run.views().find(({ id }) => id === seed)?.state
   if (state !== 'live') throw new Refusal(`the seed ${seed} is ${state ?? 'not there'}`)
   return seed

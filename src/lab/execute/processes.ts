@@ -1,19 +1,19 @@
-/** kill restart sleep wake powercut wipe: what may be done to a node in which state, and how it is undone. */
+/** Executes `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe` on node processes. */
 import type { PowerLoss } from '../../cluster/disk-faults.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber } from '../../machine/ids.ts'
-import { leadWordsOf } from '../../modes/lead-words.ts'
+import { compareIds } from '../../machine/ids.ts'
+import { leaderLabelsOf } from '../../modes/lead-words.ts'
 import type { NodeView } from '../../modes/mode.ts'
-import { type Done, ok, Refusal } from '../answer.ts'
-import { faultChange } from '../faults.ts'
+import { type CommandOutcome, ok, Refusal } from '../answer.ts'
+import { classifyFaultChange } from '../faults.ts'
 import type { ProcessCommand } from '../language/ast.ts'
 import type { Run } from '../run/run.ts'
-import { nodesOf, pause, type ResolvedSet, rememberLast, type Scope } from '../scope.ts'
+import { abortableDelay, type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../scope.ts'
 
 type State = NodeView['state']
 
-/** LANGUAGE: which states a command works on. */
-const APPLIES: Readonly<Record<ProcessCommand['name'], readonly State[]>> = {
+/** The process states in which each command applies. */
+const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[]>> = {
   kill: ['live', 'asleep'],
   sleep: ['live'],
   wake: ['asleep'],
@@ -22,27 +22,27 @@ const APPLIES: Readonly<Record<ProcessCommand['name'], readonly State[]>> = {
   wipe: ['live', 'asleep', 'dead'],
 }
 
-export async function executeProcess(scope: Scope, command: ProcessCommand): Promise<Done> {
-  const resolved = await nodesOf(scope, command.nodes)
-  // Whether a command applies is asked when it is its turn: two that meet at one node must not both say they did it.
-  return scope.run.turns.take(resolved.ids, () => perform(scope, command, resolved))
+export async function executeProcess(scope: CommandScope, command: ProcessCommand): Promise<CommandOutcome> {
+  const resolved = await resolveNodes(scope, command.nodes)
+  // Check the node states under the lock, so that two concurrent commands cannot both claim the same transition.
+  return scope.run.turns.runExclusive(resolved.ids, () => perform(scope, command, resolved))
 }
 
-async function perform(scope: Scope, command: ProcessCommand, resolved: ResolvedSet): Promise<Done> {
+async function perform(scope: CommandScope, command: ProcessCommand, resolved: ResolvedSet): Promise<CommandOutcome> {
   const { run } = scope
-  const { targets, skipped } = applicable(scope, command, resolved)
+  const { targets, skipped } = selectTargets(scope, command, resolved)
   const names = targets.join(' ')
-  const who = targets.map((id) => described(scope, id)).join(' ')
-  const price = await apply(run, command, targets)
-  // Told once it is so: an event that names a fault must never come before the fault.
-  run.faulted(`${command.name} ${names}`)
-  if (faultChange(command) === 'fault') rememberLast(scope, targets)
+  const who = targets.map((id) => describeNode(scope, id)).join(' ')
+  const lossText = await apply(run, command, targets)
+  // Record the fault only after it has taken effect, so that its event never precedes it.
+  run.recordFault(`${command.name} ${names}`)
+  if (classifyFaultChange(command) === 'fault') rememberLastTargets(scope, targets)
   if (command.name === 'sleep' && command.forMs !== null) void wakeLater(run, targets, command.forMs)
   const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
-  return ok(`${told(command, who)}${price}${notes}${undo(command, names)}`)
+  return ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
 }
 
-/** Answers what it cost, in words, for the commands that cost something. */
+/** Returns a description of the data lost by `powercut`, and an empty string for other commands. */
 async function apply({ cluster }: Run, command: ProcessCommand, targets: readonly EndpointId[]): Promise<string> {
   switch (command.name) {
     case 'kill':
@@ -58,21 +58,21 @@ async function apply({ cluster }: Run, command: ProcessCommand, targets: readonl
       await cluster.wake(targets)
       return ''
     case 'powercut':
-      return lost(await cluster.powerCut(targets, { torn: command.torn }))
+      return dataLossText(await cluster.powerCut(targets, { torn: command.torn }))
     case 'wipe':
       await cluster.wipe(targets, { amnesiac: command.amnesiac })
       return ''
   }
 }
 
-/** What the disks had not yet: the price of the cut. */
-function lost(losses: readonly PowerLoss[]): string {
+/** Describes the unsynced bytes that a power cut discarded. */
+function dataLossText(losses: readonly PowerLoss[]): string {
   const bytes = losses.reduce((sum, { lostBytes }) => sum + lostBytes, 0)
   const written = losses.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0)
   return bytes === 0 ? ', nothing was lost' : `, lost ${bytes} of ${written} bytes written`
 }
 
-const PAST: Readonly<Record<ProcessCommand['name'], string>> = {
+const PAST_TENSE: Readonly<Record<ProcessCommand['name'], string>> = {
   kill: 'killed',
   restart: 'restarted',
   sleep: 'put to sleep',
@@ -81,13 +81,13 @@ const PAST: Readonly<Record<ProcessCommand['name'], string>> = {
   wipe: 'wiped',
 }
 
-function told(command: ProcessCommand, who: string): string {
+function actionText(command: ProcessCommand, who: string): string {
   if (command.name === 'sleep' && command.forMs !== null) return `put to sleep ${who} for ${command.forMs / 1000} s`
   if (command.name === 'wipe' && command.amnesiac) return `wiped ${who}; it will vote as if nothing happened (broken on purpose)`
-  return `${PAST[command.name]} ${who}`
+  return `${PAST_TENSE[command.name]} ${who}`
 }
 
-function undo(command: ProcessCommand, names: string): string {
+function undoHint(command: ProcessCommand, names: string): string {
   switch (command.name) {
     case 'kill':
     case 'powercut':
@@ -102,56 +102,59 @@ function undo(command: ProcessCommand, names: string): string {
   }
 }
 
-function applicable(
-  scope: Scope,
+function selectTargets(
+  scope: CommandScope,
   command: ProcessCommand,
   resolved: ResolvedSet,
 ): { readonly targets: readonly EndpointId[]; readonly skipped: readonly string[] } {
   const { run } = scope
   const states = new Map(run.processViews().map((view) => [view.id, view.state]))
   const gone = resolved.exact.find((id) => !states.has(id))
-  // It left while this command waited for its turn.
+  // The node left while this command waited for its lock.
   if (gone !== undefined) throw new Refusal(`${gone} is gone; the nodes are ${run.cluster.ids.join(' ')}`)
-  const fits = (id: EndpointId): boolean => states.has(id) && APPLIES[command.name].includes(settled(states.get(id)))
-  const wrong = resolved.exact.find((id) => !fits(id))
-  if (wrong !== undefined) throw new Refusal(`${wrong} is ${states.get(wrong)}${instead(command.name, states.get(wrong))}`)
-  const targets = resolved.ids.filter(fits)
-  const skipped = resolved.ids.filter((id) => !fits(id)).map((id) => `${id} (${states.get(id) ?? 'gone'})`)
+  const isApplicable = (id: EndpointId): boolean =>
+    states.has(id) && APPLICABLE_STATES[command.name].includes(effectiveState(states.get(id)))
+  const wrong = resolved.exact.find((id) => !isApplicable(id))
+  if (wrong !== undefined) throw new Refusal(`${wrong} is ${states.get(wrong)}${refusalHint(command.name, states.get(wrong))}`)
+  const targets = resolved.ids.filter(isApplicable)
+  const skipped = resolved.ids.filter((id) => !isApplicable(id)).map((id) => `${id} (${states.get(id) ?? 'gone'})`)
   if (targets.length === 0) throw new Refusal(`nothing to ${command.name}: ${skipped.join(', ')}`)
-  return { targets: [...targets].sort(byNumber), skipped }
+  return { targets: [...targets].sort(compareIds), skipped }
 }
 
-/** A restarting node is on its way to live and is treated so. */
-function settled(state: State | undefined): State {
+/** A restarting node is treated as live. */
+function effectiveState(state: State | undefined): State {
   return state === 'restarting' ? 'live' : (state ?? 'dead')
 }
 
-function instead(name: ProcessCommand['name'], state: State | undefined): string {
+function refusalHint(name: ProcessCommand['name'], state: State | undefined): string {
   if (state === 'dead' && name !== 'wake') return '; restart it first'
   if (state === 'asleep' && name === 'sleep') return ' already'
   if (state === 'dead' && name === 'wake') return ', not asleep; try restart'
   return ''
 }
 
-function described({ run }: Scope, id: EndpointId): string {
+function describeNode({ run }: CommandScope, id: EndpointId): string {
   const { leader, term } = run.summary()
-  const led = leadWordsOf(run.mode)
-  return id === leader && term !== null ? `${id} (${led.lead}, ${led.term} ${term})` : id
+  const labels = leaderLabelsOf(run.mode)
+  return id === leader && term !== null ? `${id} (${labels.lead}, ${labels.term} ${term})` : id
 }
 
-/** `sleep S for=6s`: those whom nobody woke before are woken, whichever block it is by then. A later sleep is not this one's to end. */
+/**
+ * Implements `sleep S for=6s`: resumes the nodes that are still in this pause, even after the block has ended. A later pause is left alone.
+ */
 async function wakeLater(run: Run, targets: readonly EndpointId[], forMs: number): Promise<void> {
-  const asleep = new Map(targets.map((id) => [id, run.cluster.standingOf(id)]))
-  await pause(forMs, run.ending)
-  if (!run.ending.aborted) await run.turns.take(targets, () => wakeFrom(run, asleep))
+  const asleep = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
+  await abortableDelay(forMs, run.ending)
+  if (!run.ending.aborted) await run.turns.runExclusive(targets, () => wakeIfUnchanged(run, asleep))
 }
 
-async function wakeFrom(run: Run, asleep: ReadonlyMap<EndpointId, string | null>): Promise<void> {
-  const ids = [...asleep].flatMap(([id, standing]) => (run.cluster.standingOf(id) === standing ? [id] : []))
+async function wakeIfUnchanged(run: Run, asleep: ReadonlyMap<EndpointId, string | null>): Promise<void> {
+  const ids = [...asleep].flatMap(([id, standing]) => (run.cluster.stateTokenOf(id) === standing ? [id] : []))
   if (ids.length === 0 || run.ending.aborted) return
   try {
     await run.cluster.wake(ids)
-    run.faulted(`wake ${ids.join(' ')}`)
+    run.recordFault(`wake ${ids.join(' ')}`)
     run.events.emit('undone', `${ids.join(' ')} woke`)
   } catch (error) {
     run.events.emit('note', `could not wake ${ids.join(' ')}: ${String(error)}`)

@@ -1,10 +1,14 @@
+/** Waits for a new cluster to become healthy before a lab starts. */
 import type { Lab } from '../lab.ts'
-import { pause } from '../scope.ts'
+import { abortableDelay } from '../scope.ts'
 
-/** A lab begins when its cluster answers, so that its first second is the same on a slow machine; or, bug or not, after this. */
-const READY_MS = 5_000
+/**
+ * Waiting for health makes a lab's first second the same on a slow host. After this timeout the lab starts anyway, for example with a
+ * known-bad variant.
+ */
+const READY_TIMEOUT_MS = 5_000
 
-export async function untilReady({ run }: Lab, signal: AbortSignal): Promise<void> {
-  const endNs = run.clock.nowNs() + READY_MS * run.options.patience * 1e6
-  while (!run.health.healthy && run.clock.nowNs() < endNs && !signal.aborted) await pause(20, signal)
+export async function waitUntilReady({ run }: Lab, signal: AbortSignal): Promise<void> {
+  const endNs = run.clock.nowNs() + READY_TIMEOUT_MS * run.options.patience * 1e6
+  while (!run.health.healthy && run.clock.nowNs() < endNs && !signal.aborted) await abortableDelay(20, signal)
 }

@@ -1,30 +1,30 @@
-/** wait at after every await: when, not what. */
-import { type Done, ok, refused } from '../answer.ts'
-import { faultChange } from '../faults.ts'
+/** Executes the scheduling commands `wait`, `at`, `after`, `every` and `await`. */
+import { type CommandOutcome, ok, refused } from '../answer.ts'
+import { classifyFaultChange } from '../faults.ts'
 import { formatAnswer } from '../language/answers.ts'
 import type { ParsedCommand, TimeCommand } from '../language/ast.ts'
-import { Leash } from '../leash.ts'
-import { pause, type Scope } from '../scope.ts'
+import { LinkedAbortSignal } from '../leash.ts'
+import { abortableDelay, type CommandScope } from '../scope.ts'
 
-type Every = Extract<TimeCommand, { name: 'every' }>
+type EveryCommand = Extract<TimeCommand, { name: 'every' }>
 
-/** Runs a command that stands inside another one. */
-export type Runner = (command: ParsedCommand, signal: AbortSignal) => Promise<Done>
+/** Runs a command that is nested in another, as in `at 3s kill n1`. */
+export type NestedCommandRunner = (command: ParsedCommand, signal: AbortSignal) => Promise<CommandOutcome>
 
-export async function executeTime(scope: Scope, command: TimeCommand, runInner: Runner): Promise<Done> {
+export async function executeTime(scope: CommandScope, command: TimeCommand, runInner: NestedCommandRunner): Promise<CommandOutcome> {
   const { run, session, signal } = scope
   switch (command.name) {
     case 'wait':
-      await pause(command.ms, signal)
+      await abortableDelay(command.ms, signal)
       return ok()
     case 'at': {
       const lateMs = (run.clock.nowNs() - session.blockNs) / 1e6 - command.ms
-      if (lateMs > LATE_MS) run.events.emit('late', undefined, { command: command.command.text, lateMs })
-      // A new cluster has no part in it.
-      const leash = new Leash(signal, run.ending)
-      await pause(Math.max(0, -lateMs), leash.signal)
-      leash.release()
-      return leash.signal.aborted ? unbegun(command.command) : runInner(command.command, signal)
+      if (lateMs > LATE_TOLERANCE_MS) run.events.emit('late', undefined, { command: command.command.text, lateMs })
+      // A `reset` cancels the wait, so the command never runs on the new cluster.
+      const linkedSignal = new LinkedAbortSignal(signal, run.ending)
+      await abortableDelay(Math.max(0, -lateMs), linkedSignal.signal)
+      linkedSignal.release()
+      return linkedSignal.signal.aborted ? neverStarted(command.command) : runInner(command.command, signal)
     }
     case 'after':
       void after(scope, command.ms, command.command, runInner)
@@ -42,41 +42,46 @@ export async function executeTime(scope: Scope, command: TimeCommand, runInner: 
   }
 }
 
-/** A command timed to within this is in time. */
-const LATE_MS = 50
+/** An `at` command that starts within this delay counts as on time. */
+const LATE_TOLERANCE_MS = 50
 
-function unbegun(command: ParsedCommand): Done {
+function neverStarted(command: ParsedCommand): CommandOutcome {
   return refused(`${command.text} never began`)
 }
 
-/** Once, whatever becomes of the block; a new cluster has no part in it. A fault can be called off. */
-async function after(scope: Scope, ms: number, command: ParsedCommand, runInner: Runner): Promise<void> {
+/** Runs the command once after `ms`, even if the block has ended. A `reset` cancels it, and `recover` cancels it if it injects a fault. */
+async function after(scope: CommandScope, ms: number, command: ParsedCommand, runInner: NestedCommandRunner): Promise<void> {
   const { run, session } = scope
   const fault = makesFaults(command) ? session.schedule('fault') : null
-  const leash = new Leash(run.ending, fault?.signal)
-  await pause(ms, leash.signal)
-  if (!leash.signal.aborted) await announced(scope, command, leash.signal, runInner)
-  leash.release()
+  const linkedSignal = new LinkedAbortSignal(run.ending, fault?.signal)
+  await abortableDelay(ms, linkedSignal.signal)
+  if (!linkedSignal.signal.aborted) await runAndReport(scope, command, linkedSignal.signal, runInner)
+  linkedSignal.release()
   if (fault !== null) session.endSchedule(fault)
 }
 
 function makesFaults(command: ParsedCommand): boolean {
-  return faultChange(command) === 'fault' || (command.name === 'chaos' && command.change.kind === 'start')
+  return classifyFaultChange(command) === 'fault' || (command.name === 'chaos' && command.change.kind === 'start')
 }
 
-async function repeat(scope: Scope, { ms, times, command }: Every, runInner: Runner): Promise<void> {
+async function repeat(scope: CommandScope, { ms, times, command }: EveryCommand, runInner: NestedCommandRunner): Promise<void> {
   const { session } = scope
   const controller = session.schedule('every')
   const { signal } = controller
   for (let round = 0; !signal.aborted && (times === null || round < times); round++) {
-    await pause(ms, signal)
-    if (!signal.aborted) await announced(scope, command, signal, runInner)
+    await abortableDelay(ms, signal)
+    if (!signal.aborted) await runAndReport(scope, command, signal, runInner)
   }
   session.endSchedule(controller)
 }
 
-/** Nobody waits for it, so it is told as an event, whatever became of it. */
-async function announced({ run }: Scope, command: ParsedCommand, signal: AbortSignal, runInner: Runner): Promise<void> {
+/** No caller awaits a scheduled command, so its outcome is reported as an event. */
+async function runAndReport(
+  { run }: CommandScope,
+  command: ParsedCommand,
+  signal: AbortSignal,
+  runInner: NestedCommandRunner,
+): Promise<void> {
   try {
     const done = await runInner(command, signal)
     const answer = formatAnswer({ ...done, ms: 0 }, command.name).join('\n')

@@ -1,129 +1,131 @@
-/** Armed rules: looked at again and again until the end; verdicts only at the end, for they speak of a whole history. */
+/**
+ * Monitors the rules armed by `always`, polling them until the lab ends. Rules about a checker's verdict are evaluated only at the end,
+ * because they cover the whole history.
+ */
 import type { Verdict } from '../../check/types.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { Expectation } from '../language/ast.ts'
 import type { Run } from '../run/run.ts'
-import { pause, type Scope } from '../scope.ts'
-import { EARLY_MS, type Look, type Looker, lookerOf } from './expectations.ts'
+import { abortableDelay, type CommandScope } from '../scope.ts'
+import { type ClaimEvaluation, type ClaimEvaluator, createEvaluator, FAULT_SETTLE_MS } from './expectations.ts'
 
-const EVERY_MS = 100
+const POLL_MS = 100
 
-/** What became of one armed rule. */
-export interface Judgement {
+/** The final result of one `always` rule. */
+export interface AlwaysResult {
   readonly text: string
   readonly verdict: Verdict['verdict']
   readonly why: string
-  /** Whose nodes or history broke it; null while it held. */
+  /** The run in which the rule was violated; null if it held. */
   readonly brokenIn: Run | null
 }
 
-interface Armed {
+interface ArmedRule {
   readonly expectation: Expectation
-  /** Null after a reset: the nodes it names are looked up again. */
-  look: Looker | null
+  /** The rule's evaluator. It is null after a reset, until the node sets are resolved again. */
+  evaluate: ClaimEvaluator | null
   brokenSinceNs: number | null
-  /** What the last look found; null before the first. */
-  seen: Look | null
-  /** Some look at this cluster could decide. */
-  told: boolean
-  judgement: Judgement | null
+  /** The latest evaluation; null before the first. */
+  lastEvaluation: ClaimEvaluation | null
+  /** Whether any evaluation on the current cluster was decidable. */
+  wasDecidable: boolean
+  judgement: AlwaysResult | null
 }
 
-/** As a check of the run that it watched over. */
-export function checkOf({ text, verdict, why }: Judgement): CheckResult {
+/** Converts the result of an `always` rule into a check result of the run. */
+export function alwaysResultToCheck({ text, verdict, why }: AlwaysResult): CheckResult {
   return { name: `always ${text}`, verdict, why, witness: [], operations: 0, open: 0, passed: verdict === 'valid' }
 }
 
-export class AlwaysWatch {
-  readonly #scope: () => Scope
+export class AlwaysMonitor {
+  readonly #scope: () => CommandScope
   readonly #timer: NodeJS.Timeout
-  #rules: Armed[] = []
-  #looking: Promise<void> | null = null
+  #rules: ArmedRule[] = []
+  #polling: Promise<void> | null = null
   #paused = false
 
-  constructor(scope: () => Scope) {
+  constructor(scope: () => CommandScope) {
     this.#scope = scope
-    this.#timer = setInterval(() => this.#tick(), EVERY_MS)
+    this.#timer = setInterval(() => this.#tick(), POLL_MS)
   }
 
-  /** Its sets are resolved now, as in every command. Throws Refusal. */
+  /** Arms a rule and resolves its node sets immediately. Throws Refusal. */
   async arm(expectation: Expectation): Promise<void> {
     const scope = this.#scope()
-    const look = await lookerOf(scope, expectation)
-    const rule: Armed = { expectation, look, brokenSinceNs: null, seen: null, told: false, judgement: null }
-    // The next command may take away who could tell.
-    if (!isVerdict(rule)) rule.told = (await this.#look(rule, scope)).holds
+    const look = await createEvaluator(scope, expectation)
+    const rule: ArmedRule = { expectation, evaluate: look, brokenSinceNs: null, lastEvaluation: null, wasDecidable: false, judgement: null }
+    // Evaluate once right away: the next command may kill the only node that can answer.
+    if (!isCheckerVerdict(rule)) rule.wasDecidable = (await this.#evaluate(rule, scope)).holds
     this.#rules.push(rule)
   }
 
   /**
-   * A last look at every rule, now also at verdicts; then none is armed any more. With `patient` a rule that is broken just now
-   * is given its time to heal; without nobody can say whether it would have.
+   * Evaluates every rule a last time, including checker verdicts, and disarms them all. With `patient`, a rule that is currently violated
+   * gets its grace period to recover; otherwise its result is unknown.
    */
-  async finish({ patient }: { readonly patient: boolean }): Promise<readonly Judgement[]> {
+  async finish({ patient }: { readonly patient: boolean }): Promise<readonly AlwaysResult[]> {
     clearInterval(this.#timer)
-    await this.#looking
-    const judgements: Judgement[] = []
-    for (const rule of this.#rules) judgements.push(await this.#judge(rule, patient))
+    await this.#polling
+    const judgements: AlwaysResult[] = []
+    for (const rule of this.#rules) judgements.push(await this.#finalResult(rule, patient))
     this.#rules = []
     return judgements
   }
 
-  /** What is said already of this run. */
-  brokenIn(run: Run): readonly Judgement[] {
+  /** Returns the failures already recorded for this run. */
+  brokenIn(run: Run): readonly AlwaysResult[] {
     return this.#rules.flatMap(({ judgement }) => (judgement?.brokenIn === run ? [judgement] : []))
   }
 
-  /** Rules stay armed over a reset; those that speak of the history are judged on the old one first. */
-  async over(reset: () => Promise<void>): Promise<void> {
-    for (const rule of this.#rules) if (isVerdict(rule)) await this.#lookAt(rule)
+  /** Runs `reset` with the rules kept armed. Rules about the history are first judged on the old history. */
+  async acrossReset(reset: () => Promise<void>): Promise<void> {
+    for (const rule of this.#rules) if (isCheckerVerdict(rule)) await this.#poll(rule)
     this.#paused = true
-    await this.#looking
+    await this.#polling
     try {
       await reset()
     } finally {
       for (const rule of this.#rules) {
-        rule.look = null
+        rule.evaluate = null
         rule.brokenSinceNs = null
-        rule.told = false
+        rule.wasDecidable = false
       }
       this.#paused = false
     }
   }
 
-  /** No rule is armed any more, and none is judged. */
+  /** Drops all rules without judging them. */
   disarm(): void {
     this.#rules = []
   }
 
-  /** Nothing is looked at any more. */
   close(): void {
     clearInterval(this.#timer)
     this.#rules = []
   }
 
   #tick(): void {
-    if (this.#looking !== null || this.#paused) return
-    this.#looking = this.#lookAtAll().finally(() => {
-      this.#looking = null
+    if (this.#polling !== null || this.#paused) return
+    this.#polling = this.#pollAll().finally(() => {
+      this.#polling = null
     })
   }
 
-  async #lookAtAll(): Promise<void> {
-    for (const rule of this.#rules) if (!isVerdict(rule)) await this.#lookAt(rule)
+  async #pollAll(): Promise<void> {
+    for (const rule of this.#rules) if (!isCheckerVerdict(rule)) await this.#poll(rule)
   }
 
-  async #judge(rule: Armed, patient: boolean): Promise<Judgement> {
+  async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
     const { signal, run } = this.#scope()
-    const endNs = run.clock.nowNs() + EARLY_MS * 1e6
-    await this.#lookAt(rule)
-    // What the last fault did shows in a moment, whoever is patient.
-    const isEarly = (): boolean => rule.seen?.early === true && run.clock.nowNs() < endNs
+    const endNs = run.clock.nowNs() + FAULT_SETTLE_MS * 1e6
+    await this.#poll(rule)
+    // Always wait briefly for the effect of the last fault to show, even without `patient`.
+    const isEarly = (): boolean => rule.lastEvaluation?.early === true && run.clock.nowNs() < endNs
     while (rule.judgement === null && (isEarly() || (patient && rule.brokenSinceNs !== null)) && !signal.aborted) {
-      await pause(EVERY_MS, signal)
-      await this.#lookAt(rule)
+      await abortableDelay(POLL_MS, signal)
+      await this.#poll(rule)
     }
-    if (rule.judgement === null && rule.seen !== null && !rule.told) this.#conclude(rule, rule.seen, run)
+    if (rule.judgement === null && rule.lastEvaluation !== null && !rule.wasDecidable) this.#recordFailure(rule, rule.lastEvaluation, run)
     const { judgement, brokenSinceNs, expectation } = rule
     if (judgement !== null) return judgement
     const { text } = expectation
@@ -132,44 +134,44 @@ export class AlwaysWatch {
     return { text, verdict: 'unknown', why: `at the end it had been broken for ${seconds} s, less than it may be`, brokenIn: null }
   }
 
-  async #lookAt(rule: Armed): Promise<void> {
+  async #poll(rule: ArmedRule): Promise<void> {
     if (rule.judgement !== null) return
     const scope = this.#scope()
-    const seen = await this.#look(rule, scope)
-    rule.seen = seen
-    // A fact about a node that cannot answer now is no breach; a verdict that cannot be given is asked for once and stays unknown.
-    const undecided = seen.undecided && !isVerdict(rule)
-    rule.told ||= !undecided
-    if (seen.holds || undecided) {
+    const evaluation = await this.#evaluate(rule, scope)
+    rule.lastEvaluation = evaluation
+    // A node that cannot answer does not violate a rule. A checker verdict is requested only once, so an undecided one stays unknown.
+    const undecided = evaluation.undecided && !isCheckerVerdict(rule)
+    rule.wasDecidable ||= !undecided
+    if (evaluation.holds || undecided) {
       rule.brokenSinceNs = null
       return
     }
     const nowNs = scope.run.clock.nowNs()
     rule.brokenSinceNs ??= nowNs
     const { time } = rule.expectation
-    // `always healthy within 2s` forgives what heals within two seconds.
+    // `always healthy within 2s` tolerates violations shorter than two seconds.
     if (time?.kind === 'within' && nowNs - rule.brokenSinceNs < time.ms * scope.session.patience * 1e6) return
-    this.#conclude(rule, seen, scope.run)
+    this.#recordFailure(rule, evaluation, scope.run)
   }
 
-  /** It has not held, whatever comes. */
-  #conclude(rule: Armed, { undecided, actual }: Look, run: Run): void {
+  /** Records the rule as violated or unknown. The result is final. */
+  #recordFailure(rule: ArmedRule, { undecided, actual }: ClaimEvaluation, run: Run): void {
     const { text } = rule.expectation
     rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, brokenIn: run }
     run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided })
   }
 
-  /** A look that fails, because its nodes are no more or the lab is closing, is one that decides nothing. */
-  async #look(rule: Armed, scope: Scope): Promise<Look> {
+  /** An evaluation that throws, because its nodes are gone or the lab is closing, counts as undecided. */
+  async #evaluate(rule: ArmedRule, scope: CommandScope): Promise<ClaimEvaluation> {
     try {
-      rule.look ??= await lookerOf(scope, rule.expectation)
-      return await rule.look()
+      rule.evaluate ??= await createEvaluator(scope, rule.expectation)
+      return await rule.evaluate()
     } catch (error) {
       return { holds: false, undecided: true, actual: error instanceof Error ? error.message : String(error) }
     }
   }
 }
 
-function isVerdict({ expectation }: Armed): boolean {
+function isCheckerVerdict({ expectation }: ArmedRule): boolean {
   return expectation.claim.kind === 'statement' && expectation.claim.statement.kind === 'verdict'
 }

@@ -1,68 +1,71 @@
-/** Judges a history file in a worker thread, so that clients, probe and screen go on meanwhile. */
+/** Runs a checker on a history file in a worker thread, so that the clients, the probe and the TUI keep running. */
 import { Worker } from 'node:worker_threads'
 import type { Verdict } from '../../check/types.ts'
-import type { CheckRequest, CheckWord } from '../../check/worker.ts'
+import type { CheckRequest, CheckWorkerMessage } from '../../check/worker.ts'
 import { bundlePath } from '../../host/bundles.ts'
 
-/** Beyond the time of the check itself: to begin, to read the history, and to end by itself. */
+/** Time allowed beyond the checker's own limit, for the worker to start, read the history and finish. */
 const SLACK_MS = 10_000
-/** To start a thread costs about 60 ms of processor time, and most checks cost far less. So one that has answered waits this long for the next. */
-const SPARE_MS = 10_000
-/** A thread that judged for longer may hold much memory. It ends. */
-const QUICK_MS = 200
+/** Starting a worker costs about 60 ms of CPU, far more than most checks, so an idle one is kept this long for reuse. */
+const IDLE_WORKER_MS = 10_000
+/** A worker whose check took longer may hold a lot of memory, so it is terminated instead of reused. */
+const MAX_REUSABLE_CHECK_MS = 200
 
-let spare: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | null = null
+let idleWorker: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | null = null
 
-/** Not every checker watches the time, and none its memory: a thread that is late is ended, and one that broke has said nothing. Both are `unknown`. `begun`: the thread has started. */
-export function checkInThread(request: CheckRequest, begun: () => void = () => {}): Promise<Verdict> {
+/**
+ * Resolves to `unknown` if the worker fails or times out; not every checker enforces its time limit, and none limits its memory. `onStart`
+ * is called when the worker begins the check.
+ */
+export function checkInThread(request: CheckRequest, onStart: () => void = () => {}): Promise<Verdict> {
   const { checker, limits } = request
-  const worker = takeSpare() ?? newThread()
+  const worker = takeIdleWorker() ?? newThread()
   return new Promise((resolve) => {
-    let begunMs = performance.now()
+    let startedMs = performance.now()
     const end = (verdict: Verdict, isReusable: boolean): void => {
       clearTimeout(timer)
-      worker.off('message', hear).off('error', broke).off('exit', ended)
-      if (isReusable && spare === null) keep(worker)
+      worker.off('message', onMessage).off('error', onError).off('exit', onExit)
+      if (isReusable && idleWorker === null) keepIdle(worker)
       else void worker.terminate()
       resolve(verdict)
     }
     const undecided = (why: string): void => end({ verdict: 'unknown', why, witness: [], operations: 0, open: 0 }, false)
-    const broke = (error: Error): void => undecided(`${checker} broke: ${error.message}`)
-    const ended = (code: number): void => undecided(`${checker} ended with ${code} and no verdict`)
-    const hear = (word: CheckWord): void => {
-      if (word !== 'begun') {
-        end(word, performance.now() - begunMs < QUICK_MS)
+    const onError = (error: Error): void => undecided(`${checker} broke: ${error.message}`)
+    const onExit = (code: number): void => undecided(`${checker} ended with ${code} and no verdict`)
+    const onMessage = (message: CheckWorkerMessage): void => {
+      if (message !== 'begun') {
+        end(message, performance.now() - startedMs < MAX_REUSABLE_CHECK_MS)
         return
       }
-      begunMs = performance.now()
-      begun()
+      startedMs = performance.now()
+      onStart()
     }
     const timer = setTimeout(() => undecided(`${checker} did not end within ${limits.timeMs / 1000} s`), limits.timeMs + SLACK_MS)
     timer.unref()
-    worker.on('message', hear).on('error', broke).on('exit', ended)
+    worker.on('message', onMessage).on('error', onError).on('exit', onExit)
     worker.postMessage(request)
   })
 }
 
 function newThread(): Worker {
   const worker = new Worker(bundlePath('check.js'), { name: 'check', execArgv: [] })
-  // While nobody waits for its word, it keeps no program alive, and its error ends none.
+  // An idle worker must not keep the process alive, or crash it with an error.
   worker.unref()
   worker.on('error', () => {})
   worker.on('exit', () => {
-    if (spare?.worker === worker) takeSpare()
+    if (idleWorker?.worker === worker) takeIdleWorker()
   })
   return worker
 }
 
-function keep(worker: Worker): void {
-  spare = { worker, timer: setTimeout(() => void takeSpare()?.terminate(), SPARE_MS).unref() }
+function keepIdle(worker: Worker): void {
+  idleWorker = { worker, timer: setTimeout(() => void takeIdleWorker()?.terminate(), IDLE_WORKER_MS).unref() }
 }
 
-function takeSpare(): Worker | null {
-  if (spare === null) return null
-  const { worker, timer } = spare
+function takeIdleWorker(): Worker | null {
+  if (idleWorker === null) return null
+  const { worker, timer } = idleWorker
   clearTimeout(timer)
-  spare = null
+  idleWorker = null
   return worker
 }

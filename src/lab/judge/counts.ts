@@ -1,40 +1,40 @@
 /**
- * Operations counted from the history as it stands, without pairing all of it: expectations ask many times a second. The closing
- * reads of the checks and what an earlier run left are nobody's and do not count.
+ * Counts and latencies read directly from the history columns, without pairing all operations, because expectations poll many times a
+ * second. The checkers' final reads and the writes of a resumed run are not counted.
  */
-import { isEarlierWrite, isNobodysAt } from '../../history/earlier-writes.ts'
+import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/types.ts'
 
-/** Operations that began at or after `sinceNs` and ended so; of one client, or of all if null. */
+/** Counts operations invoked at or after `sinceNs` that ended with `outcome`. A null `client` means all clients. */
 export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'info', sinceNs: number, client: string | null): number {
-  const begun = new Set<number>()
+  const pending = new Set<number>()
   let count = 0
-  for (let at = firstSince(history, sinceNs); at < history.length; at++) {
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
     if (client !== null && history.clientAt(at) !== client) continue
     const [type, process] = [history.typeAt(at), history.processAt(at)]
-    if (type !== 'invoke') count += begun.delete(process) && type === outcome ? 1 : 0
-    else if (!isNobodysAt(history, at)) begun.add(process)
+    if (type !== 'invoke') count += pending.delete(process) && type === outcome ? 1 : 0
+    else if (!isSyntheticAt(history, at)) pending.add(process)
   }
   return count
 }
 
-/** How long each answered operation that began at or after `sinceNs` took, in the order of the answers. */
+/** Returns the latency of each successful operation invoked at or after `sinceNs`, in completion order. */
 export function latenciesNs(history: EventColumns, sinceNs: number): number[] {
-  const begun = new Map<number, number>()
-  const taken: number[] = []
-  for (let at = firstSince(history, sinceNs); at < history.length; at++) {
+  const pending = new Map<number, number>()
+  const latencies: number[] = []
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
     const [type, process, time] = [history.typeAt(at), history.processAt(at), history.timeAt(at)]
-    const startNs = begun.get(process)
+    const startNs = pending.get(process)
     if (type === 'invoke') {
-      if (!isNobodysAt(history, at)) begun.set(process, time)
-    } else if (begun.delete(process) && type === 'ok' && startNs !== undefined) taken.push(time - startNs)
+      if (!isSyntheticAt(history, at)) pending.set(process, time)
+    } else if (pending.delete(process) && type === 'ok' && startNs !== undefined) latencies.push(time - startNs)
   }
-  return taken
+  return latencies
 }
 
-/** The history is in time order. */
-function firstSince(history: EventColumns, sinceNs: number): number {
+/** Binary search; the history is sorted by time. */
+function firstIndexSince(history: EventColumns, sinceNs: number): number {
   let low = 0
   let high = history.length
   while (low < high) {
@@ -45,7 +45,7 @@ function firstSince(history: EventColumns, sinceNs: number): number {
   return low
 }
 
-/** Of the last `events`, each once. */
+/** Returns the distinct keys in the last `events` history events. */
 export function newestKeys(history: EventColumns, events: number): string[] {
   const keys = new Set<string>()
   for (let at = Math.max(0, history.length - events); at < history.length; at++) {
@@ -57,23 +57,23 @@ export function newestKeys(history: EventColumns, events: number): string[] {
 
 export interface ShownOperation {
   readonly invoke: HistoryEvent
-  /** Null: not answered yet. */
+  /** The completion event; null while the operation is pending. */
   readonly completion: HistoryEvent | null
 }
 
-/** The operations that began last, oldest first. */
+/** Returns the `count` most recently invoked operations, oldest first. */
 export function newestOperations(history: EventColumns, count: number): readonly ShownOperation[] {
-  const answers = new Map<number, HistoryEvent>()
+  const completions = new Map<number, HistoryEvent>()
   const shown: ShownOperation[] = []
   for (let at = history.length - 1; at >= 0 && shown.length < count; at--) {
     const event = history.eventAt(at)
     if (isEarlierWrite(event)) continue
     if (event.type !== 'invoke') {
-      answers.set(event.process, event)
+      completions.set(event.process, event)
       continue
     }
-    shown.push({ invoke: event, completion: answers.get(event.process) ?? null })
-    answers.delete(event.process)
+    shown.push({ invoke: event, completion: completions.get(event.process) ?? null })
+    completions.delete(event.process)
   }
   return shown.reverse()
 }

@@ -1,33 +1,33 @@
-/** Which event happened before which: what `before`, `order`, `lamport` and `sent` say. */
+/** Happened-before queries on recorded events, for `before`, `order`, `lamport` and `sent`. */
 import { lamportOf } from '../../machine/event-names.ts'
-import type { Happening } from '../../stream/happenings.ts'
-import { type ToldOrder, tellOrder } from '../../stream/order-words.ts'
+import type { StampedEvent } from '../../stream/happenings.ts'
+import { type CausalOrderExplanation, explainCausalOrder } from '../../stream/order-words.ts'
 import { Refusal } from '../answer.ts'
-import type { Scope } from '../scope.ts'
+import type { CommandScope } from '../scope.ts'
 
-/** `first` and `second` as typed: `n1:42`, `$a`. */
-export async function orderOfEvents(scope: Scope, first: string, second: string): Promise<ToldOrder> {
+/** `first` and `second` are event references as typed: `n1:42` or `$a`. */
+export async function orderOfEvents(scope: CommandScope, first: string, second: string): Promise<CausalOrderExplanation> {
   await scope.run.picture.catchUp()
   const { book } = scope.run.picture
-  return tellOrder(eventOf(scope, first), eventOf(scope, second), book.all())
+  return explainCausalOrder(eventOf(scope, first), eventOf(scope, second), book.all())
 }
 
-export async function lamportTime(scope: Scope, event: string): Promise<number> {
+export async function lamportTime(scope: CommandScope, event: string): Promise<number> {
   await scope.run.picture.catchUp()
   return lamportOf(eventOf(scope, event).stamp)
 }
 
-/** The name of the newest message that it sent; null if it sent none. */
-export async function newestSent({ run }: Scope, id: string): Promise<string | null> {
+/** Returns the event name of the last message that the endpoint sent, or null if it sent none. */
+export async function lastSentMessage({ run }: CommandScope, id: string): Promise<string | null> {
   await run.picture.catchUp()
   return run.picture.book.newestOf(id)?.name ?? null
 }
 
-/** Throws Refusal. */
-function eventOf({ run, session }: Scope, typed: string): Happening {
-  const named = typed.startsWith('$') ? session.variables.get(typed.slice(1)) : typed
+/** Throws Refusal if the reference names no recorded event. */
+function eventOf({ run, session }: CommandScope, reference: string): StampedEvent {
+  const named = reference.startsWith('$') ? session.variables.get(reference.slice(1)) : reference
   const name = typeof named === 'string' ? named : null
-  if (name === null) throw new Refusal(`${typed} is no event; let a = sent(c1) names the newest message of c1`)
+  if (name === null) throw new Refusal(`${reference} is no event; let a = sent(c1) names the newest message of c1`)
   const found = run.picture.book.find(name)
   if (found !== null) return found
   throw new Refusal(`no event ${name} is recorded; view 2 shows the names of messages, and view 5 those of other events`)

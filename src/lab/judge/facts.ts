@@ -1,53 +1,54 @@
-/** What is so now: the left side of every expectation. Reads, never waits. */
+/** Reads the current value of a fact, the left side of a comparison in `expect`. Polling is left to the caller. */
 import { percentile } from '../../history/percentile.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import { Refusal } from '../answer.ts'
 import type { CountName, Fact, LatencyName } from '../language/ast.ts'
-import { portOf } from '../run/cluster-port.ts'
+import { clusterPortOf } from '../run/cluster-port.ts'
 import type { Run } from '../run/run.ts'
-import { nodesOf, type Scope } from '../scope.ts'
-import { offsetOf } from './clock-offset.ts'
-import { type Counters, linkCounters, nodeCounters, total } from './counters.ts'
+import { type CommandScope, resolveNodes } from '../scope.ts'
+import { measureClockOffset } from './clock-offset.ts'
+import { linkCounters, type MetricCounters, nodeCounters, sumCounter } from './counters.ts'
 import { countOutcomes, latenciesNs } from './counts.ts'
-import { lamportTime, newestSent, orderOfEvents } from './event-facts.ts'
+import { lamportTime, lastSentMessage, orderOfEvents } from './event-facts.ts'
 
-/** One observation of a fact. With several nodes a fact has several values, and must hold on each. */
-export interface Observation {
+/** One observed value of a fact. A fact about several nodes has one observation per node, and must hold for each. */
+export interface FactObservation {
   readonly of: string
   readonly value: string | number | null
-  /** Why nobody can say what it is, if so: then neither it nor its contrary holds. */
+  /** The reason why the value is unavailable. If set, neither the comparison nor its negation holds. */
   readonly silent?: string
 }
 
-/** A fact whose node set is fixed, so that it can be read again and again. */
-export type Reading = () => Promise<readonly Observation[]>
+/** Reads a fact whose node set is already resolved. It can be called repeatedly. */
+export type FactReader = () => Promise<readonly FactObservation[]>
 
-/** Resolves the fact's nodes once, as every command does. Throws Refusal. */
-export async function readingOf(scope: Scope, fact: Fact): Promise<Reading> {
+/** Resolves the fact's node set once. Throws Refusal. */
+export async function createFactReader(scope: CommandScope, fact: Fact): Promise<FactReader> {
   const { run } = scope
   switch (fact.kind) {
     case 'predicted':
-      return async () => one('predicted', run.health.predicted.state)
+      return async () => singleObservation('predicted', run.health.predicted.state)
     case 'failed':
-      return async () => one('failed', run.views().filter((view) => view.state !== 'live').length)
+      return async () => singleObservation('failed', run.views().filter((view) => view.state !== 'live').length)
     case 'ribbon':
-      return async () => one('ribbon', ribbonSince(scope).join(' '))
+      return async () => singleObservation('ribbon', healthStatesSinceMark(scope).join(' '))
     case 'mode':
       return modeFact(scope, fact)
     case 'key':
       return keyFact(scope, fact)
     case 'local': {
-      const { ids } = await nodesOf(scope, fact.nodes)
-      return () => Promise.all(ids.map((id) => localCopy(scope, id, fact.key)))
+      const { ids } = await resolveNodes(scope, fact.nodes)
+      return () => Promise.all(ids.map((id) => observeLocalCopy(scope, id, fact.key)))
     }
     case 'acked':
     case 'unknown':
-      return async () => one(`${fact.kind}(${fact.client ?? 'all'})`, outcomes(scope, fact.kind === 'acked' ? 'ok' : 'info', fact.client))
+      return async () =>
+        singleObservation(`${fact.kind}(${fact.client ?? 'all'})`, outcomes(scope, fact.kind === 'acked' ? 'ok' : 'info', fact.client))
     case 'count':
-      return async () => one(fact.name, await count(scope, fact.name))
+      return async () => singleObservation(fact.name, await count(scope, fact.name))
     case 'metric':
-      return async () => one(`metric(${fact.name})`, await metric(scope, fact.name))
+      return async () => singleObservation(`metric(${fact.name})`, await metric(scope, fact.name))
     case 'order':
       return async () => {
         const { order, text } = await orderOfEvents(scope, fact.first, fact.second)
@@ -55,11 +56,15 @@ export async function readingOf(scope: Scope, fact: Fact): Promise<Reading> {
         return [order === 'unknown' ? { of, value: null, silent: text } : { of, value: order }]
       }
     case 'lamport':
-      return async () => one(`lamport(${fact.event})`, await lamportTime(scope, fact.event))
+      return async () => singleObservation(`lamport(${fact.event})`, await lamportTime(scope, fact.event))
     case 'offset':
-      return async () => one(`offset(${fact.first.text}, ${fact.second.text})`, (await offsetOf(scope, fact.first, fact.second)).offsetMs)
+      return async () =>
+        singleObservation(
+          `offset(${fact.first.text}, ${fact.second.text})`,
+          (await measureClockOffset(scope, fact.first, fact.second)).offsetMs,
+        )
     case 'sent':
-      return async () => one(`sent(${fact.from})`, await newestSent(scope, fact.from))
+      return async () => singleObservation(`sent(${fact.from})`, await lastSentMessage(scope, fact.from))
     case 'latency':
       return async () => [latency(scope, fact.of)]
     case 'ratio':
@@ -67,50 +72,50 @@ export async function readingOf(scope: Scope, fact: Fact): Promise<Reading> {
   }
 }
 
-const one = (of: string, value: string | number | null): readonly Observation[] => [{ of, value }]
+const singleObservation = (of: string, value: string | number | null): readonly FactObservation[] => [{ of, value }]
 
-async function modeFact(scope: Scope, fact: Extract<Fact, { kind: 'mode' }>): Promise<Reading> {
+async function modeFact(scope: CommandScope, fact: Extract<Fact, { kind: 'mode' }>): Promise<FactReader> {
   const { run } = scope
   const subject = run.mode.subjects.find((each) => each.name === fact.name)
   if (subject === undefined) throw new Refusal(`${run.mode.name} has no ${fact.name}`)
   if (fact.nodes === null) {
     return async () => {
       await run.refresh()
-      return one(fact.name, subject.read(subject.ofHelpers === true ? run.processViews() : run.views(), null))
+      return singleObservation(fact.name, subject.read(subject.includesHelpers === true ? run.processViews() : run.views(), null))
     }
   }
-  const { ids } = await nodesOf(scope, fact.nodes)
+  const { ids } = await resolveNodes(scope, fact.nodes)
   return async () => {
     await run.refresh()
     const [nodes, processes] = [run.views(), run.processViews()]
     return ids.map((id) => {
       const of = `${fact.name}(${id})`
       const state = processes.find((view) => view.id === id)?.state ?? 'dead'
-      // None would equal none: what a dead node cannot tell is neither so nor not so.
+      // Mark the value as unavailable: a plain null would make `= none` pass for a dead node.
       if (state !== 'live') return { of, value: null, silent: `${id} is ${state}` }
       return { of, value: subject.read(isNode(id) ? nodes : processes, id) }
     })
   }
 }
 
-function keyFact({ run }: Scope, { name, key }: Extract<Fact, { kind: 'key' }>): Reading {
+function keyFact({ run }: CommandScope, { name, key }: Extract<Fact, { kind: 'key' }>): FactReader {
   const subject = run.mode.keySubjects?.find((each) => each.name === name)
   if (subject === undefined) throw new Refusal(`${run.mode.name} has no ${name}`)
-  return async () => one(`${name}(${key})`, await subject.read(portOf(run), key))
+  return async () => singleObservation(`${name}(${key})`, await subject.read(clusterPortOf(run), key))
 }
 
-async function localCopy(scope: Scope, id: EndpointId, key: string): Promise<Observation> {
-  const copy = await peek(scope, id, key)
+async function observeLocalCopy(scope: CommandScope, id: EndpointId, key: string): Promise<FactObservation> {
+  const copy = await peekLocalCopy(scope, id, key)
   const of = `local(${key}, ${id})`
   return copy.state === 'told' ? { of, value: copy.value } : { of, value: null, silent: `${id} ${copy.why}` }
 }
 
-export type Copy =
+export type LocalCopy =
   | { readonly state: 'told'; readonly value: string | null; readonly hinted: string | null }
   | { readonly state: 'silent'; readonly why: string }
 
-/** The node's own copy, no protocol involved; null for absent. `hinted`: what it keeps of the key for another. */
-export async function peek({ run }: Scope, id: EndpointId, key: string): Promise<Copy> {
+/** Reads a node's local copy of a key, bypassing the protocol. `value` is null if absent; `hinted` is a value held for hinted handoff. */
+export async function peekLocalCopy({ run }: CommandScope, id: EndpointId, key: string): Promise<LocalCopy> {
   const state = run.processViews().find((each) => each.id === id)?.state ?? 'dead'
   if (state !== 'live') return { state: 'silent', why: `is ${state}` }
   const answer = await run.inspect(id, { what: 'peek', key })
@@ -119,19 +124,19 @@ export async function peek({ run }: Scope, id: EndpointId, key: string): Promise
   return { state: 'told', value: answer.value === null ? null : String(answer.value), hinted }
 }
 
-/** Observed states since the mark, in order; those under a second are left out. */
-function ribbonSince({ run, session }: Scope): readonly string[] {
-  return run.health.ribbon
+/** Returns the observed health states since the mark, in order, without those shorter than a second. */
+function healthStatesSinceMark({ run, session }: CommandScope): readonly string[] {
+  return run.health.timeline
     .since(session.ribbonNs, run.clock.nowNs())
     .map((span) => span.state)
     .filter((state, i, all) => state !== all[i - 1])
 }
 
-function outcomes({ run, session }: Scope, outcome: 'ok' | 'fail' | 'info', client: string | null): number {
+function outcomes({ run, session }: CommandScope, outcome: 'ok' | 'fail' | 'info', client: string | null): number {
   return countOutcomes(run.history.events(), outcome, session.mark.ns, client)
 }
 
-async function count(scope: Scope, name: CountName): Promise<number> {
+async function count(scope: CommandScope, name: CountName): Promise<number> {
   const { run, session } = scope
   switch (name) {
     case 'elections':
@@ -147,27 +152,28 @@ async function count(scope: Scope, name: CountName): Promise<number> {
   }
 }
 
-/** A counter of nodes or network, summed. Counted since the node's start, or since the run's for links. */
-async function metric({ run }: Scope, name: string): Promise<number | null> {
-  if (name.startsWith('links-')) return total([linkCounters(await run.shim.report())], name)
-  return total(
+/** Sums a counter over all nodes (since each one's start) or over all links (since the run's start). */
+async function metric({ run }: CommandScope, name: string): Promise<number | null> {
+  if (name.startsWith('links-')) return sumCounter([linkCounters(await run.shim.report())], name)
+  return sumCounter(
     (await allCounters(run)).map(({ counters }) => counters),
     name,
   )
 }
 
-/** Milliseconds to the microsecond. A percentile that rests on no answer beyond it says nothing. */
-function latency({ run, session }: Scope, of: LatencyName): Observation {
+/** Returns the latency in milliseconds, rounded to microseconds. A percentile is unavailable until at least one sample lies beyond it. */
+function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {
   const name = `latency(${of})`
   const sorted = latenciesNs(run.history.events(), session.mark.ns).sort((a, b) => a - b)
-  const [share, least] = SHARES[of]
-  if (sorted.length < least) return { of: name, value: null, silent: `${sorted.length} answers are too few for it, ${least} are enough` }
-  const ns = share === null ? sorted.reduce((sum, each) => sum + each, 0) / sorted.length : (percentile(sorted, share) ?? 0)
+  const [quantile, minSamples] = LATENCY_PERCENTILES[of]
+  if (sorted.length < minSamples)
+    return { of: name, value: null, silent: `${sorted.length} answers are too few for it, ${minSamples} are enough` }
+  const ns = quantile === null ? sorted.reduce((sum, each) => sum + each, 0) / sorted.length : (percentile(sorted, quantile) ?? 0)
   return { of: name, value: Math.round(ns / 1e3) / 1e3 }
 }
 
-/** The part of all answers that took no longer, null for the mean; and from how many on it is told. */
-const SHARES: Readonly<Record<LatencyName, readonly [share: number | null, least: number]>> = {
+/** The quantile of each latency statistic (null for the mean), and the minimum number of samples that it needs. */
+const LATENCY_PERCENTILES: Readonly<Record<LatencyName, readonly [quantile: number | null, minSamples: number]>> = {
   mean: [null, 1],
   p50: [0.5, 2],
   p90: [0.9, 10],
@@ -175,21 +181,21 @@ const SHARES: Readonly<Record<LatencyName, readonly [share: number | null, least
   'p99.9': [0.999, 1_000],
 }
 
-function ratio({ session }: Scope, { over, under }: Extract<Fact, { kind: 'ratio' }>): Observation {
+function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind: 'ratio' }>): FactObservation {
   const of = `ratio($${over}, $${under})`
   const [a, b] = [over, under].map((name) => session.variables.get(name))
   if (typeof a !== 'number' || typeof b !== 'number')
-    throw new Refusal(`${of} is of two numbers: $${over} is ${told(a)}, $${under} ${told(b)}`)
+    throw new Refusal(`${of} is of two numbers: $${over} is ${describeVariable(a)}, $${under} ${describeVariable(b)}`)
   if (b === 0) return { of, value: null, silent: `$${under} is 0` }
   return { of, value: Math.round((a / b) * 1e3) / 1e3 }
 }
 
-function told(value: unknown): string {
+function describeVariable(value: unknown): string {
   return value === undefined ? 'nothing yet' : value === null ? 'none' : String(value)
 }
 
-/** What each node counts, and its protocol in it, since it started. */
-export async function allCounters(run: Run): Promise<readonly { readonly id: EndpointId; readonly counters: Counters }[]> {
+/** Returns the host and protocol counters of each node since its start. */
+export async function allCounters(run: Run): Promise<readonly { readonly id: EndpointId; readonly counters: MetricCounters }[]> {
   await run.refresh()
   return run
     .views()

@@ -1,33 +1,33 @@
-/** The first promise of a store: once every fault is undone it serves again. Judged at the end of each checked lab. */
+/** The liveness check at the end of every checked lab: once all faults are undone, the store must serve again. */
 import type { HealthState } from '../../modes/mode.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { Lab } from '../lab.ts'
 import type { Run } from '../run/run.ts'
 
-const RANK: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
+const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
 
-/** Undoes every fault and waits for health. That it stays away passes only where the lab's own damage leaves no other way. */
+/** Undoes all faults and waits for health. A failure to recover passes only if the lab's own damage explains it. */
 export async function checkTermination(lab: Lab): Promise<CheckResult> {
   const recovered = await lab.typeAs('lab', 'recover')
-  const excuse = recovered.ok ? null : excuseOf(lab.run)
+  const explanation = recovered.ok ? null : explainFailedRecovery(lab.run)
   return {
     name: 'termination',
     verdict: recovered.ok ? 'valid' : 'invalid',
-    why: excuse === null ? recovered.text : `${recovered.text}; ${excuse}`,
+    why: explanation === null ? recovered.text : `${recovered.text}; ${explanation}`,
     witness: [],
     operations: 0,
     open: 0,
-    passed: recovered.ok || excuse !== null,
+    passed: recovered.ok || explanation !== null,
   }
 }
 
-/** Null when nothing that the lab did explains it. With the damaged nodes away, the others must still do what they can. */
-function excuseOf(run: Run): string | null {
+/** Returns null if nothing that the lab did explains the failure. With damaged nodes down, health must still match the prediction. */
+function explainFailedRecovery(run: Run): string | null {
   const { damaged, health, options } = run
   if (options.bug !== 'none') return `the bug ${options.bug}, switched on for this run, may do so`
   const views = run.processViews()
-  const hurt = views.flatMap(({ id }) => (damaged.has(id) || run.lostForGood(id) ? [id] : []))
+  const damagedIds = views.flatMap(({ id }) => (damaged.has(id) || run.lostForGood(id) ? [id] : []))
   const dead = views.filter(({ state }) => state !== 'live')
-  if (hurt.length === 0 || dead.some(({ id }) => !hurt.includes(id))) return null
-  return RANK[health.observed.state] <= RANK[health.predicted.state] ? `the lab itself damaged ${hurt.join(' ')}` : null
+  if (damagedIds.length === 0 || dead.some(({ id }) => !damagedIds.includes(id))) return null
+  return SEVERITY[health.observed.state] <= SEVERITY[health.predicted.state] ? `the lab itself damaged ${damagedIds.join(' ')}` : null
 }

@@ -1,25 +1,25 @@
-/** Which keys were written, or may have been, since anybody looked at them. */
-import { askedStore } from '../../check/part.ts'
+/** Finds the keys, queues and other objects that a checker needs a final read of. */
+import { storeOfOperation } from '../../check/part.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
-import type { OwnStore } from '../../modes/own-stores.ts'
+import type { ModeStore } from '../../modes/own-stores.ts'
 
-/** In order of their first write. */
+/** Returns every key that was or may have been written, in order of first write. */
 export function writtenKeys(history: EventColumns): readonly string[] {
   const written = new Set<string>()
   for (let at = 0; at < history.length; at++) {
-    const key = keyAt(history, at)
+    const key = kvKeyAt(history, at)
     if (key !== null && history.fAt(at) !== 'get') written.add(key)
   }
   return [...written]
 }
 
-/** In order of their first write. A read counts if it was asked after the last write's last word. */
+/** Returns the keys with no successful read invoked after their last write event. */
 export function unreadKeys(history: EventColumns): readonly string[] {
   const unread = new Set<string>()
-  /** Keys of reads under way that no write has overtaken, by process. */
+  /** The key of each pending read that no write has overlapped, by process. */
   const reading = new Map<number, string>()
   for (let at = 0; at < history.length; at++) {
-    const [key, type, process] = [keyAt(history, at), history.typeAt(at), history.processAt(at)]
+    const [key, type, process] = [kvKeyAt(history, at), history.typeAt(at), history.processAt(at)]
     if (key === null) continue
     if (history.fAt(at) !== 'get') {
       unread.add(key)
@@ -33,15 +33,15 @@ export function unreadKeys(history: EventColumns): readonly string[] {
   return [...unread]
 }
 
-/** In the order in which somebody first asked them for something. */
-export function askedQueues(history: EventColumns): readonly string[] {
+/** Returns the queue names in order of first use. */
+export function usedQueues(history: EventColumns): readonly string[] {
   const names = new Set<string>()
-  for (let at = 0; at < history.length; at++) if (askedStore(history.fAt(at)) === 'queues') names.add(history.keyAt(at) ?? '')
+  for (let at = 0; at < history.length; at++) if (storeOfOperation(history.fAt(at)) === 'queues') names.add(history.keyAt(at) ?? '')
   return [...names]
 }
 
-/** What such a store was asked for. Of what it does not have it said so. */
-export function askedThings(history: EventColumns, { operations, absent }: OwnStore): readonly string[] {
+/** Returns the objects of a mode's own store that operations named, except those reported as absent. */
+export function usedObjects(history: EventColumns, { operations, notFoundCode: absent }: ModeStore): readonly string[] {
   const names = new Set<string>()
   for (let at = 0; at < history.length; at++) {
     if (!operations.includes(history.fAt(at)) || history.typeAt(at) === 'invoke') continue
@@ -50,7 +50,7 @@ export function askedThings(history: EventColumns, { operations, absent }: OwnSt
   return [...names]
 }
 
-/** Null for what names none: a lock, a queue or a node is no key. */
-function keyAt(history: EventColumns, at: number): string | null {
-  return askedStore(history.fAt(at)) === 'keys' ? history.dataKeyAt(at) : null
+/** Returns null if the event is not about a key, but about a lock, a queue or a node. */
+function kvKeyAt(history: EventColumns, at: number): string | null {
+  return storeOfOperation(history.fAt(at)) === 'keys' ? history.dataKeyAt(at) : null
 }

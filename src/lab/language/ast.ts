@@ -1,53 +1,53 @@
-/** What a line means. Node sets and facts stay unresolved: they are looked up once, when the command runs. */
+/** The syntax tree of the command language. Node sets and facts stay unresolved until the command runs. */
 import type { HealthState } from '../../modes/mode.ts'
 
 export type SetItem =
   | { readonly kind: 'node' | 'client' | 'helper'; readonly id: string }
   /** The nodes of a replica group: `g1`. */
   | { readonly kind: 'group'; readonly name: string }
-  /** Helpers by their role: the active one (`monitor`), or all (`monitors`). Their ids begin with `letter`. */
+  /** Helpers by role: the active one (`monitor`) or all of them (`monitors`). Their ids begin with `letter`. */
   | { readonly kind: 'role'; readonly name: string; readonly letter: string; readonly all: boolean }
   | { readonly kind: 'dead' | 'asleep' | 'last' | 'rest' | 'all' | 'clients' }
-  /** The node that decides, and one of the others: `leader` and `follower`, or what the mode calls them (`Mode.led`). */
+  /** The leader, or one follower, under the mode's names for these roles. */
   | { readonly kind: 'lead' | 'follow' }
-  /** All of the others, or so many; null: all. */
+  /** `count` followers, or all of them if `count` is null. */
   | { readonly kind: 'followAll'; readonly count: number | null }
   | { readonly kind: 'random'; readonly count: number }
   | { readonly kind: 'variable'; readonly name: string }
-  /** Where the mode keeps a key: its first, second … home, counted from 1. */
+  /** The replica at position `place` (from 1) in the key's preference list. */
   | { readonly kind: 'home'; readonly key: string; readonly place: number }
   | { readonly kind: 'homes' | 'fallback'; readonly key: string }
 
 export interface SetExpr {
   readonly items: readonly SetItem[]
-  /** As typed, for answers and `save`. */
+  /** The set as typed, for answers and `save`. */
   readonly text: string
   readonly column: number
 }
 
-/** Something that has a value now. */
+/** An observable that has a current value: the left side of a comparison. */
 export type Fact =
   | { readonly kind: 'predicted' | 'failed' | 'ribbon' }
-  /** A subject of the mode; `nodes` is null for those that need none. With several nodes the fact must hold on each. */
+  /** An `expect` subject defined by the mode; `nodes` is null if it takes none. With several nodes, the comparison must hold on each. */
   | { readonly kind: 'mode'; readonly name: string; readonly nodes: SetExpr | null }
-  /** A subject of the mode about a key, which the nodes are asked for. */
+  /** An `expect` subject of the mode that takes a key, and is read by querying the nodes. */
   | { readonly kind: 'key'; readonly name: string; readonly key: string }
-  /** Each node's own copy of a key, no protocol involved. */
+  /** Each node's local copy of a key, read without the protocol. */
   | { readonly kind: 'local'; readonly key: string; readonly nodes: SetExpr }
-  /** Operations of a client, or of all if null, since the block or `mark`. */
+  /** Number of operations of `client` (all clients if null) since the block began or the last `mark`. */
   | { readonly kind: 'acked' | 'unknown'; readonly client: string | null }
   | { readonly kind: 'count'; readonly name: CountName }
   | { readonly kind: 'metric'; readonly name: string }
-  /** Events as typed: `n1:42`, or `$a`. */
+  /** The happened-before order of two events, each written as `n1:42` or `$a`. */
   | { readonly kind: 'order'; readonly first: string; readonly second: string }
   | { readonly kind: 'lamport'; readonly event: string }
-  /** How far the clock of the second is ahead of that of the first, milliseconds. */
+  /** Milliseconds by which the second node's clock is ahead of the first's. */
   | { readonly kind: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
-  /** The newest message of a client or a server, by its name. */
+  /** The event name of the last message that a client or server sent. */
   | { readonly kind: 'sent'; readonly from: string }
-  /** Over the answered operations since the block or `mark`. */
+  /** A latency statistic of the successful operations since the block began or the last `mark`. */
   | { readonly kind: 'latency'; readonly of: LatencyName }
-  /** Of two numbers that `let` named: how many times the second the first is. */
+  /** The quotient of two numeric `let` variables. */
   | { readonly kind: 'ratio'; readonly over: string; readonly under: string }
 
 export const LATENCIES = ['mean', 'p50', 'p90', 'p99', 'p99.9'] as const
@@ -56,55 +56,55 @@ export type LatencyName = (typeof LATENCIES)[number]
 export const COUNTS = ['elections', 'ended-ops', 'failed-ops', 'faults', 'messages'] as const
 export type CountName = (typeof COUNTS)[number]
 
-/** Something that is so or not. */
+/** A claim that is true or false without a comparison. */
 export type Statement =
   | { readonly kind: 'health'; readonly state: HealthState }
   | { readonly kind: 'verdict'; readonly checker: string }
-  /** A check of the mode that asks the cluster itself, again and again: `converged`. */
+  /** A live check of the mode, which polls the nodes directly: `converged`. */
   | { readonly kind: 'live'; readonly check: string }
-  /** The command was used since the block began (for `lab check` blocks). */
+  /** True if the command was used since the block began (for `lab check` blocks). */
   | { readonly kind: 'used'; readonly command: string }
 
-export type Op = '=' | '!=' | '<' | '<=' | '>' | '>='
+export type ComparisonOp = '=' | '!=' | '<' | '<=' | '>' | '>='
 
 export type Operand =
   | { readonly kind: 'none' }
-  /** `exact`: it was quoted, so it is compared as text even if it looks like a number. */
+  /** `exact` is set for a quoted operand, which is compared as text even if it looks like a number. */
   | { readonly kind: 'text'; readonly text: string; readonly exact: boolean }
   | { readonly kind: 'variable'; readonly name: string }
   | { readonly kind: 'ribbon'; readonly states: readonly HealthState[] }
 
 export type Claim =
   | { readonly kind: 'statement'; readonly statement: Statement }
-  | { readonly kind: 'comparison'; readonly fact: Fact; readonly op: Op; readonly operand: Operand }
+  | { readonly kind: 'comparison'; readonly fact: Fact; readonly op: ComparisonOp; readonly operand: Operand }
 
 export interface Expectation {
   readonly not: boolean
   readonly claim: Claim
   /**
-   * `within`: true at some moment until then. `for`: true at every observation until then. Null: a verdict, which is asked
-   * once, a live check, which has the time its mode gives it, or an `always` without a time. `steadyMs`, of `within T for D`: true from a moment until
-   * then on, for so long without a break.
+   * The time bound. `within`: must hold at some point before the deadline. `for`: must hold at every poll until then. `steadyMs` is the D
+   * of `within T for D`. Null for a checker verdict (evaluated once), a live check (the mode's default applies), or `always` without a
+   * grace period.
    */
   readonly time: { readonly kind: 'within' | 'for'; readonly ms: number; readonly steadyMs?: number } | null
-  /** As typed, after `expect` or `always`. */
+  /** The text after `expect` or `always`, as typed. */
   readonly text: string
 }
 
 export interface DataOptions {
-  /** `c0` … `c99`; the prompt's own client if absent. */
+  /** The client, `c0` to `c99`. Defaults to the prompt's client. */
   readonly as?: string
-  /** Must come to one node. */
+  /** The node to contact. The set must resolve to exactly one node. */
   readonly via?: SetExpr
   readonly timeoutMs?: number
-  /** The mode's own, as typed; flag words are `on`. */
+  /** Mode-specific options as typed. A flag has the value `on`. */
   readonly own?: Readonly<Record<string, string>>
 }
 
 export type Topology = 'halves' | 'bridge' | 'ring'
 
-/** Only what was named. Probabilities 0 to 1, milliseconds, bytes a second (0: no limit). */
-export interface LinkBend {
+/** The link impairments that a `link` command names. Probabilities are 0 to 1, and `rate` is in bytes per second (0 for unlimited). */
+export interface LinkImpairmentChange {
   readonly delayMs?: number
   readonly jitterMs?: number
   readonly shape?: 'uniform' | 'exp'
@@ -115,7 +115,7 @@ export interface LinkBend {
   readonly rate?: number
 }
 
-/** `wipe` is left to people: it loses what was promised, and it should. */
+/** `wipe` is not a chaos fault, because it is expected to lose acknowledged writes. */
 export const CHAOS_FAULTS = [
   'kill',
   'sleep',
@@ -130,26 +130,26 @@ export const CHAOS_FAULTS = [
   'clock',
   'disk',
 ] as const
-/** What `chaos start` does when nobody says more. */
-export const USUAL_CHAOS: readonly ChaosFault[] = ['kill', 'sleep', 'cut', 'one-way', 'loss', 'delay']
+/** The faults that `chaos start` injects without `faults=`. */
+export const DEFAULT_CHAOS_FAULTS: readonly ChaosFault[] = ['kill', 'sleep', 'cut', 'one-way', 'loss', 'delay']
 export type ChaosFault = (typeof CHAOS_FAULTS)[number]
 
 export interface SettingChange {
   readonly name: string
-  /** In its normal form. */
+  /** The value in normalized form. */
   readonly value: string
 }
 
 export type DataCommand =
   | { readonly name: 'put' | 'append'; readonly key: string; readonly value: string; readonly options: DataOptions }
   | { readonly name: 'get' | 'del'; readonly key: string; readonly options: DataOptions }
-  /** Null is absence. */
+  /** Null in `old` or `new` stands for an absent value. */
   | { readonly name: 'cas'; readonly key: string; readonly old: string | null; readonly new: string | null; readonly options: DataOptions }
-  /** The amount is a decimal in normal form. */
+  /** `amount` is a decimal in normalized form. */
   | { readonly name: 'add' | 'mul'; readonly key: string; readonly amount: string; readonly options: DataOptions }
-  /** Null: all siblings side by side in one value, as the mode joins them. */
+  /** A null `value` means `union`: the mode merges all siblings into one value. */
   | { readonly name: 'resolve'; readonly key: string; readonly value: string | null; readonly options: DataOptions }
-  /** An operation that only the mode has, by its `word`. */
+  /** A data operation specific to the mode, named by `word`. */
   | {
       readonly name: 'mode-data'
       readonly word: string
@@ -160,34 +160,37 @@ export type DataCommand =
 
 export type ProcessCommand =
   | { readonly name: 'kill' | 'restart' | 'wake'; readonly nodes: SetExpr }
-  /** `forMs` null: until woken. */
+  /** A null `forMs` pauses the nodes until `wake`. */
   | { readonly name: 'sleep'; readonly nodes: SetExpr; readonly forMs: number | null }
   | { readonly name: 'powercut'; readonly nodes: SetExpr; readonly torn: boolean }
-  /** `amnesiac`: the node may vote as if nothing happened, a labelled broken mode. */
+  /** `amnesiac` lets the wiped node vote again at once, which is deliberately unsafe. */
   | { readonly name: 'wipe'; readonly nodes: SetExpr; readonly amnesiac: boolean }
 
-export type MemberCommand = MemberChange & { readonly timeoutMs?: number }
+export type MembershipCommand = MembershipChange & { readonly timeoutMs?: number }
 
-type MemberChange =
-  /** A node that is not there yet: its name, or the variable that has it. `seed` tells it of the others; null: the lab chooses. `standby`: it stays a learner. */
+type MembershipChange =
+  /**
+   * `node` is the new node's name, or a variable that holds it. `seed` is the member to contact (null lets the lab choose). `standby` keeps
+   * the node a learner.
+   */
   | {
       readonly name: 'join'
       readonly node: string | { readonly variable: string }
       readonly seed: SetExpr | null
       readonly standby: boolean
     }
-  /** Must come to one node; `via` is asked to see to it. */
+  /** `nodes` must resolve to one node. `via` is the member that receives the request. */
   | {
       readonly name: 'leave' | 'remove'
       readonly nodes: SetExpr
       readonly via: SetExpr | null
-      /** Its process runs on, as that of one that has not heard. */
+      /** Leaves the process running, like a node that has not learned of its removal. */
       readonly stays?: boolean
     }
-  /** Must come to one node. */
+  /** `nodes` must resolve to one node. */
   | { readonly name: 'promote' | 'transfer'; readonly nodes: SetExpr }
 
-/** An operation on the cluster that only the mode has, by its `word`. It is about one node, or about what its words say. */
+/** An administrative operation specific to the mode, named by `word`. `about` is one node or a list of word arguments. */
 export interface ClusterCommand {
   readonly name: 'mode-cluster'
   readonly word: string
@@ -202,7 +205,7 @@ export type NetworkCommand =
   | { readonly name: 'hold'; readonly link: LinkExpr }
   | {
       readonly name: 'link'
-      readonly change: { readonly kind: 'bend'; readonly link: LinkExpr; readonly bend: LinkBend } | { readonly kind: 'clear' }
+      readonly change: { readonly kind: 'bend'; readonly link: LinkExpr; readonly bend: LinkImpairmentChange } | { readonly kind: 'clear' }
     }
   | { readonly name: 'heal' | 'release' }
 
@@ -216,7 +219,7 @@ export interface LinkExpr {
   readonly oneWay: boolean
 }
 
-export type BendCommand =
+export type DisturbanceCommand =
   | {
       readonly name: 'clock'
       readonly nodes: SetExpr
@@ -249,10 +252,10 @@ export type BendCommand =
             readonly kind: 'start'
             readonly clients: number
             readonly keys: number
-            /** Operations a second over all clients; 0 for as fast as answers come. */
+            /** Operations per second over all clients; 0 means unthrottled. */
             readonly ratePerSecond: number
             readonly mix: Readonly<Record<string, number>>
-            /** This share of the operations is on the first key. */
+            /** Fraction of operations that go to the first key. */
             readonly hot: number
             readonly spread: 'even' | 'zipf'
             readonly timeoutMs: number
@@ -260,30 +263,33 @@ export type BendCommand =
         | { readonly kind: 'stop' }
     }
   | { readonly name: 'recover' }
-  /** Null: as before. `settings` are changes on top of those in force, and may name `preset`, `seed`, `sync`, `bug`. */
+  /**
+   * Null `nodes` or `mode` keeps the current one. `settings` override the current settings, and may include `preset`, `seed`, `sync` and
+   * `bug`.
+   */
   | { readonly name: 'reset'; readonly nodes: number | null; readonly mode: string | null; readonly settings: readonly SettingChange[] }
 
 export type TimeCommand =
   | { readonly name: 'wait'; readonly ms: number }
   | { readonly name: 'at' | 'after'; readonly ms: number; readonly command: ParsedCommand }
-  /** `times` null: until `every stop` or the end of the block. */
+  /** A null `times` repeats until `every stop` or the end of the block. */
   | { readonly name: 'every'; readonly ms: number; readonly times: number | null; readonly command: ParsedCommand }
   | { readonly name: 'every-stop' }
-  /** Null: all that is pending. */
+  /** A null `client` waits for all pending commands. */
   | { readonly name: 'await'; readonly client: string | null }
 
-export type LookCommand =
+export type InspectionCommand =
   | { readonly name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report' }
   | { readonly name: 'log' | 'stderr'; readonly nodes: SetExpr }
-  /** Null: every node. */
+  /** Null `nodes` means every node. */
   | { readonly name: 'peek'; readonly key: string; readonly nodes: SetExpr | null }
-  /** Two events as typed: `n1:42`, or `$a`. */
+  /** Two event references as typed: `n1:42` or `$a`. */
   | { readonly name: 'before'; readonly first: string; readonly second: string }
   | { readonly name: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
-  /** Null: the mode's own checks. */
+  /** A null `checker` runs the mode's default checks. */
   | { readonly name: 'check'; readonly checker: string | null }
 
-export type SayCommand =
+export type AssertionCommand =
   | {
       readonly name: 'let'
       readonly variable: string
@@ -293,7 +299,7 @@ export type SayCommand =
   | { readonly name: 'mark' }
   | { readonly name: 'set'; readonly settings: readonly SettingChange[] }
 
-export type LabCommand =
+export type SessionCommand =
   | { readonly name: 'help'; readonly topic: string | null }
   | { readonly name: 'save'; readonly file: string; readonly force: boolean }
   | { readonly name: 'run'; readonly file: string }
@@ -303,7 +309,7 @@ export type LabCommand =
   /** An empty line or a comment. */
   | { readonly name: 'nothing' }
 
-/** A command that the mode brought as data; arguments and options by their names in its spec, absent ones left out. */
+/** An inspection command defined by the mode. Arguments and options are keyed by their names in its spec; absent ones are omitted. */
 export interface ModeCommand {
   readonly name: 'mode-command'
   readonly word: string
@@ -316,15 +322,15 @@ export type ArgValue = string | number | readonly string[] | SetExpr | Readonly<
 export type CommandBody =
   | DataCommand
   | ProcessCommand
-  | MemberCommand
+  | MembershipCommand
   | ClusterCommand
   | NetworkCommand
-  | BendCommand
+  | DisturbanceCommand
   | TimeCommand
-  | LookCommand
-  | SayCommand
-  | LabCommand
+  | InspectionCommand
+  | AssertionCommand
+  | SessionCommand
   | ModeCommand
 
-/** `text`: the command as typed, without `&`, comment and outer blanks. `background`: it ended in `&`. */
+/** `text` is the command as typed, without `&`, comment and surrounding spaces. `background` is set if the line ended in `&`. */
 export type ParsedCommand = CommandBody & { readonly text: string; readonly background: boolean }

@@ -1,28 +1,29 @@
+/** The interface of a built-in command: its spec and its parse function. */
 import type { CommandBody, ParsedCommand } from './ast.ts'
-import type { Cursor } from './cursor.ts'
+import type { ArgumentCursor } from './cursor.ts'
 import type { CommandSpec } from './spec.ts'
 import type { Token } from './tokens.ts'
 
-/** A common command: its data, and how its words become typed fields. */
+/** A command built into the language, as opposed to one that a mode declares as data. */
 export interface CoreCommand extends CommandSpec {
   /**
-   * `free`: names it does not know as options are settings. `raw`: it reads the text after its name itself.
-   * `wraps`: it takes a duration, then a command of its own.
+   * How the arguments are read. `free`: unknown options are treated as settings. `raw`: the command parses the rest of the line itself.
+   * `wraps`: it takes a duration and a nested command.
    */
   readonly reads?: 'free' | 'raw' | 'wraps'
-  parse(cursor: Cursor, inner: Inner): CommandBody
+  parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody
 }
 
-/** What a command that holds text or another command needs of the parser. */
-export interface Inner {
+/** Parser access for commands that contain raw text or another command. */
+export interface NestedParser {
   /** Offsets of the text after the command's name. */
   readonly start: number
   readonly end: number
-  /** The tokens after the name, options too. */
+  /** The tokens after the command's name, including options. */
   readonly tokens: readonly Token[]
   /** Parses the command that starts at this token. */
   command(tokens: readonly Token[], column: number): ParsedCommand
-  /** The words that commands begin with, in any mode. */
+  /** The names of all commands, in all modes. */
   commands(): readonly string[]
 }
 

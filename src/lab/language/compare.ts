@@ -1,20 +1,20 @@
+/** The comparison operators of `expect`. */
 import { compareDecimals } from '../../machine/decimal.ts'
-import type { Op } from './ast.ts'
-import { asSeen } from './plain-line.ts'
+import type { ComparisonOp } from './ast.ts'
+import { normalizeForComparison } from './plain-line.ts'
 
 /**
- * Does the fact hold? Null is `none`. Two decimals compare as exact numbers; anything else as text, where order has no meaning
- * and `< <= > >=` do not hold. `n3` equals `3`. `exact` (a quoted operand) compares as text even what looks like a number.
- * Texts that look the same are the same.
+ * Applies a comparison; null stands for `none`. Two decimals compare as exact numbers. Anything else compares as Unicode-normalized text,
+ * for which `< <= > >=` are always false. `n3` equals `3`. With `exact` (a quoted operand), numbers compare as text too.
  */
-export function compare(actual: string | number | null, op: Op, expected: string | number | null, exact = false): boolean {
+export function compareValues(actual: string | number | null, op: ComparisonOp, expected: string | number | null, exact = false): boolean {
   if (actual === null || expected === null) {
     if (op === '=') return actual === expected
     return op === '!=' && actual !== expected
   }
-  const left = asSeen(String(actual))
-  const wanted = asSeen(String(expected))
-  const right = exact ? wanted : nodeLike(left, wanted)
+  const left = normalizeForComparison(String(actual))
+  const wanted = normalizeForComparison(String(expected))
+  const right = exact ? wanted : expandNodeNumber(left, wanted)
   const order = exact ? null : compareDecimals(left, right)
   switch (op) {
     case '=':
@@ -32,7 +32,7 @@ export function compare(actual: string | number | null, op: Op, expected: string
   }
 }
 
-/** A node may be written as its number. */
-function nodeLike(actual: string, expected: string): string {
+/** A node may be written as its bare number. */
+function expandNodeNumber(actual: string, expected: string): string {
   return /^n\d+$/.test(actual) && /^\d+$/.test(expected) ? `n${expected}` : expected
 }

@@ -1,4 +1,4 @@
-/** What could stand at the cursor, from the one table. Pure: the caller brings names of nodes, keys, clients and files. */
+/** Tab completion, driven by the command table. The functions are pure: the caller supplies the names of nodes, keys, clients and files. */
 import { checkNames, type LanguageContext, modesOf } from './context.ts'
 import { COMMON_SUBJECTS } from './expect.ts'
 import { helpTopics } from './help.ts'
@@ -12,10 +12,10 @@ export interface CompletionNames {
   readonly nodes: readonly string[]
   readonly keys: readonly string[]
   readonly clients: readonly string[]
-  /** Endpoints beside the nodes: `b0`. */
+  /** Helper process ids, such as `b0`. */
   readonly helpers?: readonly string[]
   readonly variables?: readonly string[]
-  /** The newest events, by name. */
+  /** Names of the most recent events. */
   readonly events?: readonly string[]
   readonly files?: readonly string[]
 }
@@ -24,16 +24,15 @@ export interface Completion {
   /** Offsets of the part of the line that a candidate replaces. */
   readonly from: number
   readonly to: number
-  /** In the order to offer them; each fits what stands before the cursor. */
+  /** Candidates that match the text before the cursor, in display order. */
   readonly candidates: readonly string[]
 }
 
-/** As many as anyone reads. */
-const MOST = 50
+const MAX_CANDIDATES = 50
 
-interface Place {
+interface CursorPosition {
   readonly spec: CommandSpec
-  /** Words between the command and the cursor, options left out. */
+  /** The words between the command name and the cursor, without options. */
   readonly before: readonly string[]
   readonly given: readonly string[]
 }
@@ -48,16 +47,16 @@ export function complete(line: string, cursor: number, context: LanguageContext,
     .replaceAll('|', ' | ')
     .split(/\s+/)
     .filter((word) => word !== '')
-  const place = placeOf(words, context)
+  const position = cursorPositionOf(words, context)
   if (typed.startsWith('"') || insideQuotes(head) || head.slice(0, from).includes(' #')) return { from, to, candidates: [] }
-  if (place === 'command')
+  if (position === 'command')
     return offer(
       from,
       to,
       typed,
       commandsOf(context.mode).map(({ name }) => name),
     )
-  if (place === null) return { from, to, candidates: [] }
+  if (position === null) return { from, to, candidates: [] }
   const bracket = /^(.*[(,])([^(,]*)$/.exec(typed)
   if (bracket !== null && !typed.includes('='))
     return offer(from + (bracket[1]?.length ?? 0), to, bracket[2] ?? '', [
@@ -65,44 +64,53 @@ export function complete(line: string, cursor: number, context: LanguageContext,
       ...(takesKey(bracket[1] ?? '', context) ? names.keys.map(quoteIfNeeded) : []),
     ])
   return /^[A-Za-z-]+=/.test(typed)
-    ? optionValues(from, to, typed, place, context, names)
-    : positions(from, to, typed, place, context, names)
+    ? completeOptionValue(from, to, typed, position, context, names)
+    : completeArgument(from, to, typed, position, context, names)
 }
 
 function insideQuotes(head: string): boolean {
   return (head.replace(/\\./g, '').match(/"/g)?.length ?? 0) % 2 === 1
 }
 
-/** The command the cursor stands in: the innermost, after `at 3s` and the like. */
-function placeOf(words: readonly string[], context: LanguageContext): Place | 'command' | null {
+/** Finds the innermost command at the cursor, skipping prefixes such as `at 3s`. */
+function cursorPositionOf(words: readonly string[], context: LanguageContext): CursorPosition | 'command' | null {
   const [name, ...rest] = words
   if (name === undefined) return 'command'
-  const spec = commandsOf(context.mode).find((one) => one.name === name)
+  const spec = commandsOf(context.mode).find((item) => item.name === name)
   if (spec === undefined) return null
-  if (spec.args.at(-1)?.kind === 'command' && rest.length > 0) return rest[0] === 'stop' ? null : placeOf(rest.slice(1), context)
+  if (spec.args.at(-1)?.kind === 'command' && rest.length > 0) return rest[0] === 'stop' ? null : cursorPositionOf(rest.slice(1), context)
   const isOption = (word: string): boolean => spec.group !== 'say' && /^[A-Za-z][\w-]*=/.test(word)
   return { spec, before: rest.filter((word) => !isOption(word)), given: rest.filter(isOption) }
 }
 
 function offer(from: number, to: number, typed: string, candidates: readonly string[]): Completion {
-  const fitting = [...new Set(candidates)].filter((one) => one.startsWith(typed) && one !== typed)
-  return { from, to, candidates: fitting.slice(0, MOST) }
+  const matching = [...new Set(candidates)].filter((item) => item.startsWith(typed) && item !== typed)
+  return { from, to, candidates: matching.slice(0, MAX_CANDIDATES) }
 }
 
-function positions(from: number, to: number, typed: string, place: Place, context: LanguageContext, names: CompletionNames): Completion {
-  const { spec, before, given } = place
+function completeArgument(
+  from: number,
+  to: number,
+  typed: string,
+  position: CursorPosition,
+  context: LanguageContext,
+  names: CompletionNames,
+): Completion {
+  const { spec, before, given } = position
   const many = spec.args.findIndex(({ kind }) => kind === 'nodes' || kind === 'groups' || kind === 'expectation' || kind === 'binding')
   const index = many >= 0 ? Math.min(before.length, many) : before.length
   const arg = spec.args[index]
   const words =
-    arg === undefined ? [] : [...(before.length === index ? (arg.choices ?? []) : []), ...byKind(arg.kind, before, context, names)]
+    arg === undefined
+      ? []
+      : [...(before.length === index ? (arg.choices ?? []) : []), ...candidatesForKind(arg.kind, before, context, names)]
   if (many >= 0 && before.length > many) words.push(...spec.args.slice(many + 1).flatMap(({ choices }) => choices ?? []))
-  const options = spec.options.map(({ name }) => `${name}=`).filter((name) => !given.some((one) => one.startsWith(name)))
+  const options = spec.options.map(({ name }) => `${name}=`).filter((name) => !given.some((item) => item.startsWith(name)))
   const enough = before.length >= spec.args.filter(({ optional }) => optional !== true).length
   return offer(from, to, typed, enough ? [...words, ...options] : words)
 }
 
-function byKind(kind: ArgKind, before: readonly string[], context: LanguageContext, names: CompletionNames): readonly string[] {
+function candidatesForKind(kind: ArgKind, before: readonly string[], context: LanguageContext, names: CompletionNames): readonly string[] {
   switch (kind) {
     case 'key':
       return names.keys.map(quoteIfNeeded)
@@ -145,7 +153,7 @@ function setWords(names: CompletionNames, { mode }: LanguageContext): string[] {
   return [...setWordsOf(mode).map(([word]) => word.replace(/\(.*/, '(')), ...names.nodes, ...(names.helpers ?? []), ...variables]
 }
 
-/** Whether a key may stand behind this bracket: `siblings(`, `home(`. */
+/** Whether the call that `head` opens takes a key: `siblings(`, `home(`. */
 function takesKey(head: string, { mode }: LanguageContext): boolean {
   const word = /([A-Za-z-]+)\($/.exec(head)?.[1]
   const homes = mode.homes === undefined ? [] : ['home', 'homes', 'fallback']
@@ -163,35 +171,44 @@ function subjectWords(context: LanguageContext): string[] {
   ]
 }
 
-const SIGNS = ['=', '!=', '<', '<=', '>', '>=']
+const OPERATORS = ['=', '!=', '<', '<=', '>', '>=']
 
 function expectWords(before: readonly string[], context: LanguageContext, names: CompletionNames): string[] {
   const words = before[0] === 'not' ? before.slice(1) : before
   if (words.length === 0) return [...(before.length === 0 ? ['not'] : []), ...subjectWords(context)]
   const last = words.at(-1) ?? ''
   if (last === 'within' || last === 'for') return ['2s', '5s', '10s']
-  if (SIGNS.includes(last))
+  if (OPERATORS.includes(last))
     return ['none', 'healthy', 'degraded', 'unhealthy', ...names.nodes, ...(names.variables ?? []).map((name) => `$${name}`)]
-  return words.length === 1 ? [...SIGNS, 'within', 'for'] : ['within', 'for', 'healthy', 'degraded', 'unhealthy']
+  return words.length === 1 ? [...OPERATORS, 'within', 'for'] : ['within', 'for', 'healthy', 'degraded', 'unhealthy']
 }
 
 function settingsAt(context: LanguageContext): Setting[] {
   return allSettings(context.mode, modesOf(context))
 }
 
-function optionValues(from: number, to: number, typed: string, place: Place, context: LanguageContext, names: CompletionNames): Completion {
+function completeOptionValue(
+  from: number,
+  to: number,
+  typed: string,
+  position: CursorPosition,
+  context: LanguageContext,
+  names: CompletionNames,
+): Completion {
   const equals = typed.indexOf('=')
   const name = typed.slice(0, equals)
   const start = equals + 1 + Math.max(0, typed.slice(equals + 1).lastIndexOf(',') + 1)
-  const option = place.spec.options.find((one) => one.name === name)
-  const setting = place.spec.args.some(({ kind }) => kind === 'setting') ? settingsAt(context).find((one) => one.name === name) : undefined
+  const option = position.spec.options.find((item) => item.name === name)
+  const setting = position.spec.args.some(({ kind }) => kind === 'setting')
+    ? settingsAt(context).find((item) => item.name === name)
+    : undefined
   const values = option === undefined ? settingValues(setting) : valuesOf(option, context, names)
   return offer(from + start, to, typed.slice(start), values)
 }
 
 function settingValues(setting: Setting | undefined): readonly string[] {
   if (setting === undefined) return []
-  return setting.kind === 'on-off' ? ['on', 'off'] : (setting.choices ?? [setting.fallback])
+  return setting.kind === 'on-off' ? ['on', 'off'] : (setting.choices ?? [setting.defaultValue])
 }
 
 function valuesOf(option: OptionSpec, { mode }: LanguageContext, names: CompletionNames): readonly string[] {
@@ -204,7 +221,7 @@ function valuesOf(option: OptionSpec, { mode }: LanguageContext, names: Completi
     case 'client':
       return names.clients
     case 'node':
-      return [...names.nodes, ...(mode.led === undefined ? [] : [mode.led.lead, mode.led.follow])]
+      return [...names.nodes, ...(mode.leaderLabels === undefined ? [] : [mode.leaderLabels.lead, mode.leaderLabels.follow])]
     case 'duration':
       return ['50ms', '200ms', '1s', '3s']
     case 'percent':

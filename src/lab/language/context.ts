@@ -1,129 +1,129 @@
+/** The context that a line is parsed in: the mode's additions to the language, and the known nodes, variables and checkers. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type {
-  Banner,
   BugSpec,
   ClusterCommandSpec,
   DataCommandSpec,
   DataOptionSpec,
+  GlossaryEntry,
   HelperKind,
   KeySubjectSpec,
-  LeadWords,
+  LeaderLabels,
   LiveCheckSpec,
   Mode,
-  ModeCommandSpec,
+  ModeBanner,
   SettingSpec,
-  Term,
+  ViewCommandSpec,
 } from '../../modes/mode.ts'
 
-/** A fact a mode adds to `expect` and `let`: how it is written, not how it is read. */
-export interface SubjectWords {
+/** The syntax of a fact that a mode adds to `expect` and `let`, without the code that reads it. */
+export interface SubjectSyntax {
   readonly name: string
   readonly args: 'none' | 'node'
   readonly help: string
 }
 
-/** A command of a mode: how it is written, not how it is answered. */
-export type ModeCommandWords = Omit<ModeCommandSpec, 'run'>
+/** The syntax of a mode's command, without the code that runs it. */
+export type ModeCommandSyntax = Omit<ViewCommandSpec, 'run'>
 
-/** What a mode adds to the language, as data. Every `Mode` is one. */
-export interface ModeWords {
+/** Everything that a mode adds to the language, as data. Every `Mode` satisfies this interface. */
+export interface ModeSyntax {
   readonly name: string
   readonly settings: readonly SettingSpec[]
   readonly presets: Readonly<Record<string, Readonly<Record<string, string>>>>
-  readonly usualNodes?: number
+  readonly defaultNodeCount?: number
   readonly bugs: readonly BugSpec[]
-  /** Data commands its clients understand. */
+  /** The data commands that the mode's clients support. */
   readonly operations: readonly string[]
   readonly unsupported?: Readonly<Record<string, string>>
-  readonly subjects: readonly SubjectWords[]
-  /** Checks that end its labs. */
-  readonly checks: readonly string[]
-  /** Commands of its own. They may not have the name of a common command. */
-  readonly commands?: readonly ModeCommandWords[]
+  readonly subjects: readonly SubjectSyntax[]
+  /** The checkers that run at the end of a lab in this mode. */
+  readonly finalChecks: readonly string[]
+  /** The mode's inspection commands. Their names must differ from the built-in ones. */
+  readonly viewCommands?: readonly ModeCommandSyntax[]
   readonly dataCommands?: readonly DataCommandSpec[]
   readonly clusterCommands?: readonly ClusterCommandSpec[]
   readonly dataOptions?: readonly DataOptionSpec[]
   readonly loadMix?: Mode['loadMix'] | undefined
   readonly keySubjects?: readonly Omit<KeySubjectSpec, 'read'>[]
-  readonly liveChecks?: readonly Omit<LiveCheckSpec, 'withinMs' | 'look'>[]
-  /** There if its keys have homes, so that a key can name nodes. */
+  readonly liveChecks?: readonly Omit<LiveCheckSpec, 'withinMs' | 'evaluate'>[]
+  /** Present if keys have preference lists, which enables sets such as `home(K,1)`. */
   readonly homes?: Mode['homes'] | undefined
-  /** Processes such as `b0` stand beside its nodes under some settings. */
+  /** Kinds of helper process, such as `b0`, that run beside the nodes under some settings. */
   readonly helperKinds?: readonly HelperKind[]
   readonly groups?: Mode['groups'] | undefined
-  /** There if one node decides for the others. */
-  readonly led?: LeadWords
-  readonly refuse?: Mode['refuse'] | undefined
-  readonly logsMembers?: Mode['logsMembers'] | undefined
-  readonly banner?: Banner
-  readonly glossary?: readonly Term[]
+  /** The mode's names for leader, follower and term. Present only in leader-based modes. */
+  readonly leaderLabels?: LeaderLabels
+  readonly validateSettings?: Mode['validateSettings'] | undefined
+  readonly membershipInLog?: Mode['membershipInLog'] | undefined
+  readonly banner?: ModeBanner
+  readonly glossary?: readonly GlossaryEntry[]
 }
 
-/** What a line is read against. */
 export interface LanguageContext {
-  readonly mode: ModeWords
-  /** All modes there are, for `reset mode=`; the current one alone if left out. */
-  readonly modes?: readonly ModeWords[]
-  /** The nodes of the cluster, so that `kill n9` is refused early; any node is accepted if left out. */
+  readonly mode: ModeSyntax
+  /** All modes, for `reset mode=`. Defaults to the current mode alone. */
+  readonly modes?: readonly ModeSyntax[]
+  /** The cluster's nodes, so that `kill n9` is rejected at parse time. If omitted, any node is accepted. */
   readonly nodes?: readonly EndpointId[]
-  /** Names that `let` gave; any name is accepted if left out. */
+  /** The variables defined by `let`. If omitted, any name is accepted. */
   readonly variables?: readonly string[]
-  /** The checkers of a history; only the mode's own names are known if left out. */
-  readonly checkers?: readonly CheckWords[]
+  /** All history checkers. If omitted, only the mode's own are known. */
+  readonly checkers?: readonly CheckDescription[]
 }
 
-/** A check: its name, and what it says when it says valid. */
-export interface CheckWords {
+/** A check's name, and a description of what a `valid` verdict means. */
+export interface CheckDescription {
   readonly name: string
   readonly help: string
 }
 
-/** Checkers of the history, and checks that ask the cluster itself. */
+/** Returns the names of all history checkers and live checks. */
 export function checkNames(context: LanguageContext): string[] {
-  return [...new Set([...liveCheckNames(context.mode), ...context.mode.checks, ...checksOf(context).map(({ name }) => name)])]
+  return [...new Set([...liveCheckNames(context.mode), ...context.mode.finalChecks, ...describedChecks(context).map(({ name }) => name)])]
 }
 
-/** Those that say what they mean. */
-export function checksOf({ mode, checkers = [] }: LanguageContext): readonly CheckWords[] {
+/** Returns the checks that have a help text. */
+export function describedChecks({ mode, checkers = [] }: LanguageContext): readonly CheckDescription[] {
   return [...(mode.liveChecks ?? []), ...checkers]
 }
 
-export function liveCheckNames(mode: ModeWords): string[] {
+export function liveCheckNames(mode: ModeSyntax): string[] {
   return (mode.liveChecks ?? []).map(({ name }) => name)
 }
 
 /**
- * `ring belongs to dynamo`, if that is the mode that has it, why this one does not or what it has `instead`, and what to type to have it;
- * undefined if no mode has it.
+ * Builds the error text for a word that only other modes have (`ring belongs to dynamo`), with the command that switches mode. Returns
+ * undefined if no other mode has the word.
  */
-export function belongsElsewhere(
+export function otherModeHint(
   context: LanguageContext,
   word: string,
-  has: (mode: ModeWords) => boolean,
+  has: (mode: ModeSyntax) => boolean,
   instead?: string,
 ): string | undefined {
-  const owners = ownersElsewhere(context, has)
+  const owners = otherModesWith(context, has)
   const [first] = owners
   if (first === undefined) return undefined
   const { unsupported = {} } = context.mode
   const why = Object.hasOwn(unsupported, word) ? unsupported[word] : instead
-  return `${ownedBy(word, owners)}${why === undefined ? '' : `: ${why}`}; for a new cluster with it, type: reset mode=${first.name}`
+  return `${ownershipText(word, owners)}${why === undefined ? '' : `: ${why}`}; for a new cluster with it, type: reset mode=${first.name}`
 }
 
-/** `b0 belongs to dynamo`: such a process stands there only under some settings, so the mode alone does not bring it. */
-export function helperElsewhere(context: LanguageContext, word: string, has: (mode: ModeWords) => boolean): string | undefined {
-  const owners = ownersElsewhere(context, has)
-  return owners.length === 0 ? undefined : ownedBy(word, owners)
+/** Like `otherModeHint`, for a helper such as `b0`. It suggests no `reset`, because the helper also depends on settings. */
+export function otherModeHelperHint(context: LanguageContext, word: string, has: (mode: ModeSyntax) => boolean): string | undefined {
+  const owners = otherModesWith(context, has)
+  return owners.length === 0 ? undefined : ownershipText(word, owners)
 }
 
-function ownersElsewhere(context: LanguageContext, has: (mode: ModeWords) => boolean): readonly ModeWords[] {
+function otherModesWith(context: LanguageContext, has: (mode: ModeSyntax) => boolean): readonly ModeSyntax[] {
   return modesOf(context).filter((mode) => mode !== context.mode && has(mode))
 }
 
-function ownedBy(word: string, owners: readonly ModeWords[]): string {
+function ownershipText(word: string, owners: readonly ModeSyntax[]): string {
   return `${word} belongs to ${owners.map(({ name }) => name).join(', ')}`
 }
 
-export function modesOf(context: LanguageContext): readonly ModeWords[] {
+export function modesOf(context: LanguageContext): readonly ModeSyntax[] {
   return context.modes ?? [context.mode]
 }

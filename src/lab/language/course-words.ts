@@ -1,15 +1,15 @@
-/** Words that a course on distributed systems uses, whatever mode runs: a plain sentence, an example, and the lesson that shows it. */
-import type { Term } from '../../modes/mode.ts'
+/** Glossary of distributed-systems terms that apply in every mode. Each has a definition, an example and a lesson that demonstrates it. */
+import type { GlossaryEntry } from '../../modes/mode.ts'
 
-export interface CourseWord extends Term {
-  /** Other names for the same thing. */
+export interface CourseTerm extends GlossaryEntry {
+  /** Synonyms. */
   readonly also?: readonly string[]
   readonly example: string
-  /** As `play` takes it; null where no lesson shows the word. */
+  /** The lesson's name as `play` accepts it, or null if no lesson covers the term. */
   readonly lesson: string | null
 }
 
-export const COURSE_WORDS: readonly CourseWord[] = [
+export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'consensus',
     means: 'several servers agree on one value, and never change it afterwards',
@@ -656,20 +656,20 @@ export const COURSE_WORDS: readonly CourseWord[] = [
   },
 ]
 
-/** Said in the place of a lesson. */
+/** Shown instead of a lesson name for a term that has no lesson. */
 export const NO_LESSON = 'no lesson shows it, and Splitbrain does not run it'
 
-/** `stale reads`, `stale-read` and `Stale read` are one. */
-export function isWord(asked: string, word: string): boolean {
-  const joined = (text: string): string =>
+/** Ignores case, hyphens and a plural s: `stale reads`, `stale-read` and `Stale read` all match. */
+export function matchesTerm(query: string, word: string): boolean {
+  const normalise = (text: string): string =>
     text
       .trim()
       .toLowerCase()
       .replaceAll(/[\s-]+/g, '-')
   // `fs` is not the plural of `f`.
-  return joined(asked) === joined(word) || (word.length > 1 && joined(asked) === `${joined(word)}s`)
+  return normalise(query) === normalise(word) || (word.length > 1 && normalise(query) === `${normalise(word)}s`)
 }
 
-export function courseWord(asked: string): CourseWord | undefined {
-  return COURSE_WORDS.find(({ word, also = [] }) => [word, ...also].some((name) => isWord(asked, name)))
+export function findCourseTerm(query: string): CourseTerm | undefined {
+  return COURSE_TERMS.find(({ word, also = [] }) => [word, ...also].some((name) => matchesTerm(query, name)))
 }

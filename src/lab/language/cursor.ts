@@ -1,34 +1,35 @@
-import { normalDecimal } from '../../machine/decimal.ts'
+/** Reads and validates the arguments and options of one command. */
+import { normalizeDecimal } from '../../machine/decimal.ts'
 import { parseCount, parseDuration, parseSkew } from '../../machine/units.ts'
 import type { ArgValue, LinkExpr, SetExpr } from './ast.ts'
-import { belongsElsewhere, type LanguageContext, type ModeWords } from './context.ts'
-import { reject, rejectLater } from './errors.ts'
-import { nearest } from './nearest.ts'
+import { type LanguageContext, type ModeSyntax, otherModeHint } from './context.ts'
+import { reject, rejectUnavailable } from './errors.ts'
+import { nearestWord } from './nearest.ts'
 import { type OptionToken, readOption } from './options.ts'
-import { keyOf, plainSigns } from './plain-line.ts'
+import { normalizeKey, toAsciiPunctuation } from './plain-line.ts'
 import { parseSet, type SetRules, variableName } from './sets.ts'
-import { either } from './settings.ts'
+import { joinWithOr } from './settings.ts'
 import type { CommandSpec } from './spec.ts'
-import { type Line, quote, type Token } from './tokens.ts'
+import { quote, type Token, type TokenizedLine } from './tokens.ts'
 
-export const LONGEST_KEY_BYTES = 256
-export const LONGEST_VALUE_BYTES = 64 * 1024
+export const MAX_KEY_BYTES = 256
+export const MAX_VALUE_BYTES = 64 * 1024
 
-const bytes = new TextEncoder()
+const utf8Encoder = new TextEncoder()
 
-/** Walks over the words of one command, with its options taken out and read; every method rejects what does not fit. */
-export class Cursor {
-  readonly line: Line
+/** A cursor over a command's positional tokens. Options are parsed up front. Every method throws LanguageError on invalid input. */
+export class ArgumentCursor {
+  readonly line: TokenizedLine
   readonly context: LanguageContext
   readonly spec: CommandSpec
-  /** Free settings of `set` and `reset`: options the spec does not name. */
+  /** Options that the spec does not declare; `set` and `reset` read them as settings. */
   readonly settings: readonly OptionToken[]
   readonly #words: readonly Token[]
   readonly #options = new Map<string, ArgValue>()
   #at = 0
 
-  /** `tokens`: those after the command's name. `free`: options the spec does not name are left to the command. */
-  constructor(line: Line, tokens: readonly Token[], spec: CommandSpec, context: LanguageContext, free: boolean) {
+  /** `tokens` are those after the command's name. With `free`, undeclared options are collected in `settings` instead of rejected. */
+  constructor(line: TokenizedLine, tokens: readonly Token[], spec: CommandSpec, context: LanguageContext, free: boolean) {
     this.line = line
     this.context = context
     this.spec = spec
@@ -50,15 +51,15 @@ export class Cursor {
   #unknownOption(token: OptionToken): never {
     const { spec } = this
     const elsewhere = this.#dataOptionElsewhere(token.name, `${token.name}=`)
-    if (elsewhere !== undefined) rejectLater(elsewhere, token.start + 1)
+    if (elsewhere !== undefined) rejectUnavailable(elsewhere, token.start + 1)
     const names = spec.options.map(({ name }) => name)
-    const near = nearest(token.name, names)
+    const near = nearestWord(token.name, names)
     const typed = this.line.source.slice(token.start, token.end)
     const text = spec.args.some(({ kind }) => kind === 'value') && typed.length < 60 ? `; as a text it needs quotes: ${quote(typed)}` : ''
     reject(`${spec.name} has no option ${token.name}=${text}`, token.start + 1, near === undefined ? undefined : `${near}=`)
   }
 
-  /** An option's value, or undefined if it was not given. The type is that of the kind in the spec. */
+  /** Returns an option's value, or undefined if it was not given. Use the accessor that matches the option's kind in the spec. */
   number(name: string): number | undefined {
     const value = this.#options.get(name)
     return typeof value === 'number' ? value : undefined
@@ -94,13 +95,13 @@ export class Cursor {
     return this.#at >= this.#words.length
   }
 
-  /** Where the next word is, or where it would be. */
+  /** The column of the next token, or just past the end of the line. */
   get column(): number {
     const token = this.#words[this.#at]
     return token === undefined ? this.line.end + 1 : token.start + 1
   }
 
-  /** The next token that is no option, taken; rejects at the end of the line. */
+  /** Consumes the next positional token. Rejects at the end of the line. */
   next(what: string): Token {
     const token = this.#words[this.#at]
     if (token === undefined) reject(`${what} is missing: ${this.spec.usage.join(', or ')}`, this.column)
@@ -108,7 +109,7 @@ export class Cursor {
     return token
   }
 
-  /** Takes the bare word if it is next. */
+  /** Consumes the next token if it is this unquoted word. */
   takeWord(text: string): boolean {
     const token = this.#words[this.#at]
     if (token?.kind !== 'word' || token.text !== text) return false
@@ -116,34 +117,34 @@ export class Cursor {
     return true
   }
 
-  /** Takes one of these bare words, or rejects. */
+  /** Consumes one of these unquoted words, or rejects. */
   oneOf<W extends string>(choices: readonly W[]): W {
     const column = this.column
-    const token = this.next(either(choices))
-    const found = token.kind === 'word' ? choices.find((one) => one === token.text) : undefined
+    const token = this.next(joinWithOr(choices))
+    const found = token.kind === 'word' ? choices.find((item) => item === token.text) : undefined
     if (found === undefined) {
-      reject(`${this.spec.name} takes ${either(choices)} here, not ${shown(token)}`, column, nearest(textOf(token), choices))
+      reject(`${this.spec.name} takes ${joinWithOr(choices)} here, not ${quoteToken(token)}`, column, nearestWord(textOf(token), choices))
     }
     return found
   }
 
   key(): string {
-    const token = this.#plain('a key')
+    const token = this.#takeText('a key')
     const column = token.start + 1
-    const key = keyOf(token.text)
-    const size = bytes.encode(key).length
+    const key = normalizeKey(token.text)
+    const size = utf8Encoder.encode(key).length
     if (size === 0) reject('a key may not be empty', column)
-    if (size > LONGEST_KEY_BYTES) reject(`the key has ${size} bytes; ${LONGEST_KEY_BYTES} are the most`, column)
+    if (size > MAX_KEY_BYTES) reject(`the key has ${size} bytes; ${MAX_KEY_BYTES} are the most`, column)
     if (/[\u0000-\u001f\u007f]/.test(key)) reject('a key may not hold control characters', column)
     return key
   }
 
-  /** Null is absence, where the command knows it. */
+  /** Returns null for the unquoted word `none`, which stands for an absent value. */
   valueOrNone(what: string): string | null {
-    const token = this.#plain(what)
+    const token = this.#takeText(what)
     if (token.kind === 'word' && token.text === 'none') return null
-    const size = bytes.encode(token.text).length
-    if (size > LONGEST_VALUE_BYTES) reject(`the value has ${size} bytes; 64 kB (${LONGEST_VALUE_BYTES}) are the most`, token.start + 1)
+    const size = utf8Encoder.encode(token.text).length
+    if (size > MAX_VALUE_BYTES) reject(`the value has ${size} bytes; 64 kB (${MAX_VALUE_BYTES}) are the most`, token.start + 1)
     return token.text
   }
 
@@ -155,9 +156,9 @@ export class Cursor {
   }
 
   decimal(): string {
-    const token = this.#plain('a number')
-    const decimal = normalDecimal(plainSigns(token.text))
-    if (decimal === null) reject(`"${brief(token.text)}" is no decimal number of at most six places`, token.start + 1)
+    const token = this.#takeText('a number')
+    const decimal = normalizeDecimal(toAsciiPunctuation(token.text))
+    if (decimal === null) reject(`"${abbreviate(token.text)}" is no decimal number of at most six places`, token.start + 1)
     return decimal
   }
 
@@ -165,7 +166,7 @@ export class Cursor {
     const column = this.column
     const token = this.next('a duration')
     const ms = token.kind === 'word' ? parseDuration(token.text) : null
-    if (ms === null) reject(`${shown(token)} is no duration; write 250ms, 3s or 2m`, column)
+    if (ms === null) reject(`${quoteToken(token)} is no duration; write 250ms, 3s or 2m`, column)
     return ms
   }
 
@@ -173,49 +174,49 @@ export class Cursor {
     const column = this.column
     const token = this.next('a jump of the clock')
     const ms = token.kind === 'word' ? parseSkew(token.text) : null
-    if (ms === null) reject(`${shown(token)} is no jump of a clock; write +60s or -250ms`, column)
+    if (ms === null) reject(`${quoteToken(token)} is no jump of a clock; write +60s or -250ms`, column)
     return ms
   }
 
   count(): number {
-    const token = this.#plain('a number')
+    const token = this.#takeText('a number')
     const count = parseCount(token.text)
-    if (count === null) reject(`"${brief(token.text)}" is no whole number`, token.start + 1)
+    if (count === null) reject(`"${abbreviate(token.text)}" is no whole number`, token.start + 1)
     return count
   }
 
   client(): string {
-    const token = this.#plain('a client')
+    const token = this.#takeText('a client')
     if (token.kind === 'quoted' || !/^[cl]\d{1,3}$/.test(token.text))
-      reject(`${shown(token)} is no client; clients are c0, c1 …`, token.start + 1)
+      reject(`${quoteToken(token)} is no client; clients are c0, c1 …`, token.start + 1)
     return token.text
   }
 
   file(): string {
-    return this.#plain('a file').text
+    return this.#takeText('a file').text
   }
 
-  /** Whether it stood in quotes matters to whoever takes it. */
+  /** Like `word`, but returns the token, so that the caller can tell whether it was quoted. */
   wordToken(what: string): Token {
-    return this.#plain(what)
+    return this.#takeText(what)
   }
 
   word(what: string): string {
-    return this.#plain(what).text
+    return this.#takeText(what).text
   }
 
-  /** A node set up to the next operator, one of the `stops`, or the end. */
+  /** Parses a node set up to the next operator, one of the `stops`, or the end of the line. */
   nodes(stops: readonly string[] = []): SetExpr {
-    return this.#set({ ...this.#rules(false, false), after: stops }, stops)
+    return this.#takeSet({ ...this.#rules(false, false), after: stops }, stops)
   }
 
-  /** A node set that is one word: `n1`, `leader`, `n1,n2`. */
+  /** Parses a node set from a single token: `n1`, `leader`, `n1,n2`. */
   nodesWord(): SetExpr {
     const { column } = this
     return parseSet(this.line.source, [this.next('a node')], column, this.#rules(false, false))
   }
 
-  /** The name behind the $ if a variable is next, taken. */
+  /** Consumes a `$variable` and returns its name, or returns null if none is next. */
   variable(): string | null {
     const token = this.#words[this.#at]
     if (token?.kind !== 'word' || !/^\$[A-Za-z]/.test(token.text)) return null
@@ -223,13 +224,13 @@ export class Cursor {
     return variableName(token.text, token.start + 1, this.context)
   }
 
-  /** Endpoints, clients too, with `rest`: one side of a link or one group. */
+  /** Parses one side of a link or one partition group. Clients and `rest` are allowed. */
   group(): SetExpr {
     const after = this.spec.args.flatMap(({ choices }) => choices ?? [])
-    return this.#set({ ...this.#rules(true, true), after }, [])
+    return this.#takeSet({ ...this.#rules(true, true), after }, [])
   }
 
-  /** `A | B` both ways or `A -> B` one way. */
+  /** Parses `A | B` (both directions) or `A -> B` (one direction). */
   link(): LinkExpr {
     const from = this.group()
     const token = this.next('| or ->')
@@ -238,7 +239,7 @@ export class Cursor {
     return { from, to, oneWay: token.text === '->' }
   }
 
-  /** Nothing may be left. */
+  /** Rejects any remaining token. */
   finish(): void {
     const token = this.#words[this.#at]
     if (token === undefined) return
@@ -246,22 +247,22 @@ export class Cursor {
     const { spec } = this
     const text = textOf(token)
     const elsewhere = token.kind === 'word' ? this.#dataOptionElsewhere(text, text) : undefined
-    if (elsewhere !== undefined) rejectLater(elsewhere, column)
+    if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
     if (token.kind === 'operator') reject(`unexpected ${text}; a text that holds it needs quotes`, column)
     const before = this.#words[this.#at - 1]
     const hint = spec.args.at(-1)?.kind === 'value' && before !== undefined ? quote(`${textOf(before)} ${text}`) : undefined
     const advice = hint === undefined || hint.length > 60 ? '' : `; a value with blanks needs quotes: ${hint}`
-    reject(`"${brief(text)}" is one word too many: ${spec.usage.join(', or ')}${advice}`, column)
+    reject(`"${abbreviate(text)}" is one word too many: ${spec.usage.join(', or ')}${advice}`, column)
   }
 
-  /** `r= belongs to dynamo`, on a data command of a mode that has no such option for any of them. */
+  /** Returns a hint such as `r= belongs to dynamo` for a data option that only other modes have. */
   #dataOptionElsewhere(name: string, written: string): string | undefined {
-    const has = ({ dataOptions = [] }: ModeWords): boolean => dataOptions.some((one) => one.name === name)
+    const has = ({ dataOptions = [] }: ModeSyntax): boolean => dataOptions.some((item) => item.name === name)
     if (this.spec.group !== 'data' || has(this.context.mode)) return undefined
-    return belongsElsewhere(this.context, written, has)
+    return otherModeHint(this.context, written, has)
   }
 
-  #set(rules: SetRules, stops: readonly string[]): SetExpr {
+  #takeSet(rules: SetRules, stops: readonly string[]): SetExpr {
     const column = this.column
     const taken: Token[] = []
     for (;;) {
@@ -273,14 +274,14 @@ export class Cursor {
     return parseSet(this.line.source, taken, column, rules)
   }
 
-  #plain(what: string): Token & { kind: 'word' | 'quoted' } {
+  #takeText(what: string): Token & { kind: 'word' | 'quoted' } {
     const token = this.next(what)
     if (token.kind === 'operator') reject(`unexpected ${token.text}; a text that holds it needs quotes`, token.start + 1)
     if (token.kind === 'option') reject(`unexpected option ${token.name}=`, token.start + 1)
     if (token.kind === 'word' && /^\$[A-Za-z]/.test(token.text)) {
-      reject(`${brief(token.text)} is a variable, not ${what}; as a text: ${quote(brief(token.text))}`, token.start + 1)
+      reject(`${abbreviate(token.text)} is a variable, not ${what}; as a text: ${quote(abbreviate(token.text))}`, token.start + 1)
     }
-    // On its way to a node it would become another text, which the checks then say nobody ever wrote.
+    // UTF-8 encoding would change a lone surrogate, and the checkers would then report a value that no client wrote.
     if (!token.text.isWellFormed()) reject(`half a character (a lone surrogate) cannot stand in ${what}`, token.start + 1)
     return token
   }
@@ -294,12 +295,12 @@ function textOf(token: Token): string {
   return token.kind === 'option' ? `${token.name}=${token.value}` : token.text
 }
 
-function shown(token: Token): string {
-  return `"${brief(textOf(token))}"`
+function quoteToken(token: Token): string {
+  return `"${abbreviate(textOf(token))}"`
 }
 
-/** Messages stay one line, whatever was typed. */
-export function brief(text: string): string {
+/** Shortens typed text and strips control characters, so that an error message stays on one line. */
+export function abbreviate(text: string): string {
   const plain = text.replace(/[\u0000-\u001f\u007f]/g, ' ')
   return plain.length > 40 ? `${plain.slice(0, 39)}…` : plain
 }

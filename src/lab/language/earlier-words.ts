@@ -1,7 +1,7 @@
-/** Labs hold answers as they read when somebody wrote the lab, or had `run --update` write them. Those words match for ever. */
+/** Maps answer lines back to the wording of earlier versions, so that the expected answers in existing lab files keep matching. */
 
-/** The newest change first: what a line became by one may be what an older one had changed. */
-const EARLIER: readonly (readonly [now: RegExp, before: string])[] = [
+/** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
+const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
   [/\bno answer yet through/, 'no answer through'],
   [/( takes one node, )not \d+: (.*)$/, '$1and $2 is $2'],
   [/; to start it with an empty disk: wipe \w+/g, ''],
@@ -11,7 +11,7 @@ const EARLIER: readonly (readonly [now: RegExp, before: string])[] = [
   [/( as up again: others hear )them/, '$1it'],
   [/; they changed (\d+ times within a minute)/, '; it changed $1'],
   [/; it looks the same, but its accents are stored in another way/, ''],
-  // Whoever named one server heard of all of them, and of a leader that nobody had asked.
+  // Earlier versions described the whole cluster, even if `via=` named one server.
   [/^(fail no-(?:leader|primary): )\w+ cannot answer yet; (\w+ leads|\w+ is the primary)/, '$1$2, but does not answer'],
   [/^(fail no-(?:leader|primary): )\w+ knows no (leader|primary)/, '$1none of the servers that this client reaches knows a $2'],
   [/^(fail refused: there is no group .*); for servers that make one group more, type: .*$/, '$1'],
@@ -24,24 +24,24 @@ const EARLIER: readonly (readonly [now: RegExp, before: string])[] = [
   [/^(unknown timeout: .*); the write may still happen$/, '$1; it may still happen'],
   [/^(fail file: cannot write .*: E[A-Z0-9]+) \([^()]*\)$/, '$1'],
   [/^fail no-leader: (?!\w+ does not lead; ).*$/, 'fail no-leader: no answer in time'],
-  // `add g3`, which said no more than that.
+  // Earlier versions answered `add g3` with a bare `ok`.
   [/^ok g\d+ has its share$/, 'ok'],
   [/\b1 operation on 1 key fits one order/, '1 operations on 1 key fit one order'],
   [/\b1 read lies within/, '1 reads lie within'],
   [/\bwhat 1 add allows/, 'what 1 adds allow'],
   [/\b1 version behind/, '1 versions behind'],
-  // The load balancer stood before all others.
+  // Earlier versions listed the load balancer before all other endpoints.
   [/(?<!\d )\b([cln]\d+(?: [cln]\d+)*) (b\d+)\b/g, '$2 $1'],
 ]
 
-/** The answer line in all the words that it had before, the newest first; none where it always read so. */
-export function inEarlierWords(line: string): readonly string[] {
-  const readings: string[] = []
+/** Returns every earlier wording of an answer line, newest first; empty if its wording never changed. */
+export function legacyWordingsOf(line: string): readonly string[] {
+  const wordings: string[] = []
   let text = line
-  for (const [now, before] of EARLIER) {
+  for (const [now, before] of WORDING_CHANGES) {
     const older = text.replace(now, before)
-    if (older !== text) readings.push(older)
+    if (older !== text) wordings.push(older)
     text = older
   }
-  return readings
+  return wordings
 }

@@ -1,62 +1,62 @@
-/** What is wrong with a line, in words for the person who typed it. */
-export interface Problem {
-  /** One line: what is wrong, and with which word. */
+/** A syntax error in a command line, worded for the user. */
+export interface ParseProblem {
+  /** A one-line message that names the offending word. */
   readonly message: string
-  /** Where, counted from 1. */
+  /** The column of the error, from 1. */
   readonly column: number
-  /** The nearest right thing: one word, or a short command. */
+  /** A suggested correction: one word, or a short command. */
   readonly nearest?: string
-  /** The word is right, but in another mode or a later version. */
+  /** Set if the word is valid, but only in another mode or a later version. */
   readonly later?: true
-  /** No line is right that has this word here, whatever follows it. */
+  /** Set if no continuation of the line can make it valid. */
   readonly never?: true
 }
 
-/** Thrown inside the language only; `parseLine` and its sisters turn it into a result. */
+/** Thrown only inside the parser. Entry points such as `parseLine` convert it to a result. */
 export class LanguageError extends Error {
   static override readonly name = 'LanguageError'
-  readonly problem: Problem
+  readonly problem: ParseProblem
 
-  constructor(problem: Problem) {
+  constructor(problem: ParseProblem) {
     super(problem.message)
     this.problem = problem
   }
 }
 
 export function reject(message: string, column: number, nearest?: string): never {
-  const problem = { message: presentable(message), column }
-  throw new LanguageError(nearest === undefined ? problem : { ...problem, nearest: presentable(nearest) })
+  const problem = { message: sanitizeMessage(message), column }
+  throw new LanguageError(nearest === undefined ? problem : { ...problem, nearest: sanitizeMessage(nearest) })
 }
 
-/** For a word that nothing behind it can make right. */
-export function rejectWord(message: string, column: number, nearest?: string): never {
-  const problem = { message: presentable(message), column, never: true } as const
-  throw new LanguageError(nearest === undefined ? problem : { ...problem, nearest: presentable(nearest) })
+/** Rejects a word that no further input can make valid, so that the prompt can flag it during typing. */
+export function rejectDefinitely(message: string, column: number, nearest?: string): never {
+  const problem = { message: sanitizeMessage(message), column, never: true } as const
+  throw new LanguageError(nearest === undefined ? problem : { ...problem, nearest: sanitizeMessage(nearest) })
 }
 
-export function rejectLater(message: string, column: number): never {
-  throw new LanguageError({ message: presentable(message), column, later: true, never: true })
+export function rejectUnavailable(message: string, column: number): never {
+  throw new LanguageError({ message: sanitizeMessage(message), column, later: true, never: true })
 }
 
-/** Typed words stand in messages: however long or strange, the message stays one line that fits. */
-function presentable(message: string): string {
+/** Strips control characters and shortens long words, because messages quote user input. */
+function sanitizeMessage(message: string): string {
   return message.replace(/[\u0000-\u001f\u007f]/g, ' ').replace(/\S{49,}/g, (word) => `${word.slice(0, 40)}…`)
 }
 
-/** `column 6: unknown node n9. Did you mean n5?` Always one line. */
-export function describeProblem(problem: Problem): string {
-  return `column ${problem.column}: ${problemWords(problem)}`
+/** Formats a problem on one line: `column 6: unknown node n9. Did you mean n5?` */
+export function describeProblem(problem: ParseProblem): string {
+  return `column ${problem.column}: ${describeProblemWithoutColumn(problem)}`
 }
 
-/** The same for who sees the line beside it: the word says where. */
-export function problemWords({ message, nearest }: Problem): string {
+/** Formats a problem for display next to the typed line, where the column is not needed. */
+export function describeProblemWithoutColumn({ message, nearest }: ParseProblem): string {
   return nearest === undefined ? message : `${message}. Did you mean ${nearest}?`
 }
 
-export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: Problem }
+export type ParseOutcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ParseProblem }
 
-/** Runs a parser that may reject. Any other throw is our own fault and goes on. */
-export function attempt<T>(parser: () => T): Outcome<T> {
+/** Runs a parser and converts a LanguageError to a result. Any other error is a bug and is rethrown. */
+export function tryParse<T>(parser: () => T): ParseOutcome<T> {
   try {
     return { ok: true, value: parser() }
   } catch (error) {

@@ -1,39 +1,39 @@
-/** `[not] SUBJECT [= != < <= > >= VALUE] [within T] [for T]` to a typed claim, and the right side of `let`. */
+/** Parses `[not] SUBJECT [= != < <= > >= VALUE] [within T] [for T]` into a typed claim, and the fact on the right side of `let`. */
 
-import { normalDecimal } from '../../machine/decimal.ts'
+import { normalizeDecimal } from '../../machine/decimal.ts'
 import { parseDuration } from '../../machine/units.ts'
 import {
   type Claim,
   COUNTS,
+  type ComparisonOp,
   type CountName,
   type Expectation,
   type Fact,
   LATENCIES,
-  type Op,
   type Operand,
   type SetExpr,
   type Statement,
 } from './ast.ts'
-import type { Inner } from './command.ts'
-import { belongsElsewhere, checkNames, type LanguageContext, liveCheckNames, type ModeWords } from './context.ts'
-import { reject, rejectLater } from './errors.ts'
+import type { NestedParser } from './command.ts'
+import { checkNames, type LanguageContext, liveCheckNames, type ModeSyntax, otherModeHint } from './context.ts'
+import { reject, rejectUnavailable } from './errors.ts'
 import { parseLamport, parseOrder, parseSent } from './event-refs.ts'
-import { Expression, type ExprToken } from './expression.ts'
-import { rejectOtherWord } from './lead-words.ts'
-import { nearest, nearestCommand } from './nearest.ts'
-import { keyOf } from './plain-line.ts'
-import { exampleOf, parseBracketSet, type SetRules, variableName } from './sets.ts'
-import { either } from './settings.ts'
+import { ExpressionLexer, type ExprToken } from './expression.ts'
+import { rejectForeignRoleName } from './lead-words.ts'
+import { nearestCommand, nearestWord } from './nearest.ts'
+import { normalizeKey } from './plain-line.ts'
+import { exampleNodeSet, parseBracketSet, type SetRules, variableName } from './sets.ts'
+import { joinWithOr } from './settings.ts'
 
-/** Facts default to `within` this. */
+/** The default `within` time of a comparison. */
 export const DEFAULT_WITHIN_MS = 2000
-/** Health follows later: an answer counts for two seconds, so only then is silence an outage. */
+/** Health claims get a longer default: a probe response stays valid for two seconds, so an outage shows only after that. */
 const HEALTH_WITHIN_MS = 4000
 
-const HEALTH = ['healthy', 'degraded', 'unhealthy'] as const
-const OPS: readonly Op[] = ['=', '!=', '<', '<=', '>', '>=']
+const HEALTH_STATES = ['healthy', 'degraded', 'unhealthy'] as const
+const OPS: readonly ComparisonOp[] = ['=', '!=', '<', '<=', '>', '>=']
 
-/** Subjects of every mode, as written, with help; a mode and its checks add theirs. */
+/** The `expect` subjects of every mode, with their help texts. Modes and checkers add more. */
 export const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['healthy', 'the cluster answers through every node (observed)'],
   ['degraded', 'it answers through some (observed)'],
@@ -59,14 +59,14 @@ export const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['used COMMAND', 'the command was used (in lab check blocks)'],
 ]
 
-/** Reads what follows `expect` or `always` in the line; columns are the line's. */
+/** Parses the text after `expect` or `always`. Error columns refer to the whole line. */
 export function parseExpectation(
   source: string,
-  { start, end, commands }: Pick<Inner, 'start' | 'end' | 'commands'>,
+  { start, end, commands }: Pick<NestedParser, 'start' | 'end' | 'commands'>,
   word: 'expect' | 'always',
   context: LanguageContext,
 ): Expectation {
-  const expression = new Expression(source, start, end)
+  const expression = new ExpressionLexer(source, start, end)
   const not = expression.take('not')
   const claim = parseClaim(source, expression, word, context, commands)
   const time = parseTime(expression, word, claim)
@@ -74,8 +74,8 @@ export function parseExpectation(
   return { not, claim, time, text: source.slice(start, end).trim() }
 }
 
-/** A fact for `let`: `commit(leader)`, `term`. */
-export function parseFactAlone(source: string, expression: Expression, context: LanguageContext): Fact {
+/** Parses a fact for `let`, such as `commit(leader)` or `term`. */
+export function parseFactAlone(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
   const token = expression.next()
   const subject = parseSubject(source, token, expression, context)
   if ('statement' in subject)
@@ -83,40 +83,46 @@ export function parseFactAlone(source: string, expression: Expression, context: 
   return subject.fact
 }
 
-/** `term or commit(leader)`, as the mode has them. */
-function exampleFacts(mode: ModeWords): string {
-  const { led, subjects } = mode
-  const alone = led?.term ?? subjects.find(({ args }) => args === 'none')?.name ?? 'failed'
-  const ofNode = subjects.find(({ name }) => name === 'commit') ?? subjects.find(({ args }) => args === 'node')
-  return ofNode === undefined ? alone : `${alone} or ${ofNode.name}(${exampleOf(mode)})`
+/** Returns example facts of the mode for error messages, such as `term or commit(leader)`. */
+function exampleFacts(mode: ModeSyntax): string {
+  const { leaderLabels: led, subjects } = mode
+  const clusterFact = led?.term ?? subjects.find(({ args }) => args === 'none')?.name ?? 'failed'
+  const nodeFact = subjects.find(({ name }) => name === 'commit') ?? subjects.find(({ args }) => args === 'node')
+  return nodeFact === undefined ? clusterFact : `${clusterFact} or ${nodeFact.name}(${exampleNodeSet(mode)})`
 }
 
-function parseClaim(source: string, expression: Expression, word: string, context: LanguageContext, commands: Inner['commands']): Claim {
+function parseClaim(
+  source: string,
+  expression: ExpressionLexer,
+  word: string,
+  context: LanguageContext,
+  commands: NestedParser['commands'],
+): Claim {
   const token = expression.next()
   if (token.kind === 'end') reject(`${word} what? For example: ${word} healthy`, token.column)
   if (token.text === 'used') return { kind: 'statement', statement: parseUsed(expression, commands()) }
   const subject = parseSubject(source, token, expression, context)
-  const sign = expression.peek()
-  const op = sign.kind === 'punct' ? OPS.find((one) => one === sign.text) : undefined
+  const operatorToken = expression.peek()
+  const op = operatorToken.kind === 'punct' ? OPS.find((item) => item === operatorToken.text) : undefined
   if ('statement' in subject) {
-    if (op !== undefined) reject(`${token.text} is so or not; it takes no ${op}`, sign.column)
+    if (op !== undefined) reject(`${token.text} is so or not; it takes no ${op}`, operatorToken.column)
     return { kind: 'statement', statement: subject.statement }
   }
   if (op === undefined) {
-    const written = source.slice(token.column - 1, sign.column - 1).trim()
-    reject(`${written} needs a comparison`, sign.column, `${word} ${written} ${example(subject.fact, context.mode)}`)
+    const written = source.slice(token.column - 1, operatorToken.column - 1).trim()
+    reject(`${written} needs a comparison`, operatorToken.column, `${word} ${written} ${exampleComparison(subject.fact, context.mode)}`)
   }
   expression.next()
   return { kind: 'comparison', fact: subject.fact, op, operand: parseOperand(expression, subject.fact, op, context) }
 }
 
-function example(fact: Fact, { led }: ModeWords): string {
+function exampleComparison(fact: Fact, { leaderLabels: led }: ModeSyntax): string {
   if (fact.kind === 'predicted' || fact.kind === 'ribbon') return '= healthy'
   return fact.kind === 'mode' && fact.name === led?.lead ? '!= none' : '= 1'
 }
 
-/** A word that nobody can say is never used, so `not used` would hold whatever happens. */
-function parseUsed(expression: Expression, commands: readonly string[]): Statement {
+/** Rejects an unknown command name, for which `not used` would always hold. */
+function parseUsed(expression: ExpressionLexer, commands: readonly string[]): Statement {
   const token = expression.next()
   if (token.kind !== 'word') reject('used which command? For example: expect not used restart', token.column)
   if (!commands.includes(token.text)) reject(`there is no command ${token.text}`, token.column, nearestCommand(token.text, commands))
@@ -125,19 +131,19 @@ function parseUsed(expression: Expression, commands: readonly string[]): Stateme
 
 type Subject = { readonly fact: Fact } | { readonly statement: Statement }
 
-function parseSubject(source: string, token: ExprToken, expression: Expression, context: LanguageContext): Subject {
+function parseSubject(source: string, token: ExprToken, expression: ExpressionLexer, context: LanguageContext): Subject {
   const name = token.text
   if (token.kind !== 'word') reject(`"${name}" is no subject`, token.column)
-  const health = HEALTH.find((state) => state === name)
+  const health = HEALTH_STATES.find((state) => state === name)
   if (health !== undefined) return { statement: { kind: 'health', state: health } }
-  const words = context.mode.subjects.find((one) => one.name === name)
-  if (words !== undefined) {
-    const nodes = words.args === 'node' ? bracketNodes(source, name, expression, context) : null
+  const subjectSyntax = context.mode.subjects.find((item) => item.name === name)
+  if (subjectSyntax !== undefined) {
+    const nodes = subjectSyntax.args === 'node' ? bracketNodes(source, name, expression, context) : null
     return { fact: { kind: 'mode', name, nodes } }
   }
-  const count = COUNTS.find((one) => one === name)
+  const count = COUNTS.find((item) => item === name)
   if (count !== undefined) return { fact: { kind: 'count', name: count satisfies CountName } }
-  if (context.mode.keySubjects?.some((one) => one.name === name) === true) {
+  if (context.mode.keySubjects?.some((item) => item.name === name) === true) {
     return { fact: { kind: 'key', name, key: bracketKey(name, expression) } }
   }
   if (liveCheckNames(context.mode).includes(name)) return { statement: { kind: 'live', check: name } }
@@ -172,50 +178,50 @@ function parseSubject(source: string, token: ExprToken, expression: Expression, 
 }
 
 function unknownSubject(token: ExprToken, context: LanguageContext): never {
-  rejectOtherWord(token.text, token.column, context)
-  const elsewhere = belongsElsewhere(context, token.text, (mode) => ownSubjects(mode).includes(token.text))
-  if (elsewhere !== undefined) rejectLater(elsewhere, token.column)
+  rejectForeignRoleName(token.text, token.column, context)
+  const elsewhere = otherModeHint(context, token.text, (mode) => modeSubjectNames(mode).includes(token.text))
+  if (elsewhere !== undefined) rejectUnavailable(elsewhere, token.column)
   const common = COMMON_SUBJECTS.map(([written]) => written.replace(/[( ].*/, ''))
-  const all = [...common, ...ownSubjects(context.mode), ...checkNames(context)]
-  reject(`unknown subject ${token.text}; help expect lists them`, token.column, nearest(token.text, all))
+  const all = [...common, ...modeSubjectNames(context.mode), ...checkNames(context)]
+  reject(`unknown subject ${token.text}; help expect lists them`, token.column, nearestWord(token.text, all))
 }
 
-function ownSubjects(mode: ModeWords): string[] {
+function modeSubjectNames(mode: ModeSyntax): string[] {
   return [...mode.subjects, ...(mode.keySubjects ?? []), ...(mode.liveChecks ?? [])].map(({ name }) => name)
 }
 
-function bracketKey(name: string, expression: Expression): string {
+function bracketKey(name: string, expression: ExpressionLexer): string {
   expression.need('(', `${name} takes a key, ${name}(city)`)
   const key = expression.next()
   if (key.kind !== 'word' && key.kind !== 'quoted') reject(`${name} takes a key, ${name}(city)`, key.column)
   expression.need(')', `after ${name}(${key.text}`)
-  return keyOf(key.text)
+  return normalizeKey(key.text)
 }
 
-function bracketNodes(source: string, name: string, expression: Expression, context: LanguageContext): SetExpr {
-  expression.need('(', `${name} takes a node, ${name}(${exampleOf(context.mode)})`)
+function bracketNodes(source: string, name: string, expression: ExpressionLexer, context: LanguageContext): SetExpr {
+  expression.need('(', `${name} takes a node, ${name}(${exampleNodeSet(context.mode)})`)
   const nodes = parseBracketSet(source, expression, setRules(context))
   expression.need(')', `after ${name}(${nodes.text}`)
   return nodes
 }
 
-function parseLocal(source: string, expression: Expression, context: LanguageContext): Fact {
+function parseLocal(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
   expression.need('(', 'local takes a key and a node, local(city, n3)')
   const key = expression.next()
   if (key.kind !== 'word' && key.kind !== 'quoted') reject('local takes a key and a node, local(city, n3)', key.column)
   expression.need(',', 'local takes a key and a node, local(city, n3)')
   const nodes = parseBracketSet(source, expression, setRules(context))
   expression.need(')', `after local(${key.text}, ${nodes.text}`)
-  return { kind: 'local', key: keyOf(key.text), nodes }
+  return { kind: 'local', key: normalizeKey(key.text), nodes }
 }
 
-function parseOffset(source: string, expression: Expression, context: LanguageContext): Fact {
+function parseOffset(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
   const usage = 'offset takes two nodes, offset(n1, n2)'
   expression.need('(', usage)
   const node = (): SetExpr => {
-    // One word: a comma parts the two nodes here, and not those of one set.
+    // Parse a single word, because the comma here separates the two arguments, not the items of a set.
     const { column, end } = expression.next()
-    return parseBracketSet(source, new Expression(source, column - 1, end), setRules(context))
+    return parseBracketSet(source, new ExpressionLexer(source, column - 1, end), setRules(context))
   }
   const first = node()
   expression.need(',', usage)
@@ -228,7 +234,7 @@ function setRules(context: LanguageContext): SetRules {
   return { context, clients: false, rest: false }
 }
 
-function bracketClient(name: string, expression: Expression): string | null {
+function bracketClient(name: string, expression: ExpressionLexer): string | null {
   if (!expression.take('(')) return null
   const token = expression.next()
   if (!/^[cl]\d{1,3}$/.test(token.text)) reject(`${name} takes a client like c2, not "${token.text}"`, token.column)
@@ -236,7 +242,7 @@ function bracketClient(name: string, expression: Expression): string | null {
   return token.text
 }
 
-function bracketName(name: string, expression: Expression): string {
+function bracketName(name: string, expression: ExpressionLexer): string {
   expression.need('(', `${name} takes a name, ${name}(datagrams-in)`)
   const token = expression.next()
   if (token.kind !== 'word' && token.kind !== 'quoted') reject(`${name} takes a name`, token.column)
@@ -244,16 +250,17 @@ function bracketName(name: string, expression: Expression): string {
   return token.text
 }
 
-function parseLatency(expression: Expression): Fact {
+function parseLatency(expression: ExpressionLexer): Fact {
   expression.need('(', 'latency takes what is to be told, latency(mean) or latency(p99.9)')
   const token = expression.next()
   const of = LATENCIES.find((name) => name === token.text)
-  if (of === undefined) reject(`latency takes ${either(LATENCIES)}, not "${token.text}"`, token.column, nearest(token.text, LATENCIES))
+  if (of === undefined)
+    reject(`latency takes ${joinWithOr(LATENCIES)}, not "${token.text}"`, token.column, nearestWord(token.text, LATENCIES))
   expression.need(')', `after latency(${of}`)
   return { kind: 'latency', of }
 }
 
-function parseRatio(expression: Expression, context: LanguageContext): Fact {
+function parseRatio(expression: ExpressionLexer, context: LanguageContext): Fact {
   const usage = 'ratio takes two names that let gave, ratio($slow, $fast)'
   expression.need('(', usage)
   const over = parseNumberName(expression, usage, context)
@@ -263,59 +270,60 @@ function parseRatio(expression: Expression, context: LanguageContext): Fact {
   return { kind: 'ratio', over, under }
 }
 
-function parseNumberName(expression: Expression, usage: string, context: LanguageContext): string {
+function parseNumberName(expression: ExpressionLexer, usage: string, context: LanguageContext): string {
   const token = expression.next()
   if (!token.text.startsWith('$')) reject(usage, token.column)
   return variableName(token.text, token.column, context)
 }
 
-function parseOperand(expression: Expression, fact: Fact, op: Op, context: LanguageContext): Operand {
+function parseOperand(expression: ExpressionLexer, fact: Fact, op: ComparisonOp, context: LanguageContext): Operand {
   const token = expression.peek()
   if (fact.kind === 'ribbon') return parseRibbon(expression, op)
   if (token.kind !== 'word' && token.kind !== 'quoted') reject(`a value is missing after ${op}`, token.column)
   expression.next()
   if (token.kind === 'quoted') {
-    if (ordered(op)) reject(`${op} compares numbers, and "${token.text}" in quotes is text`, token.column)
+    if (isOrdering(op)) reject(`${op} compares numbers, and "${token.text}" in quotes is text`, token.column)
     return { kind: 'text', text: token.text, exact: true }
   }
   if (token.text.startsWith('$')) return { kind: 'variable', name: variableName(token.text, token.column, context) }
-  if (fact.kind === 'predicted') needHealth(token)
+  if (fact.kind === 'predicted') parseHealthState(token)
   if (token.text === 'none') {
-    if (ordered(op)) reject(`${op} compares numbers, and none is absence`, token.column)
+    if (isOrdering(op)) reject(`${op} compares numbers, and none is absence`, token.column)
     return { kind: 'none' }
   }
-  if (ordered(op) && normalDecimal(token.text) === null) reject(`${op} compares numbers, not "${token.text}"`, token.column)
+  if (isOrdering(op) && normalizeDecimal(token.text) === null) reject(`${op} compares numbers, not "${token.text}"`, token.column)
   return { kind: 'text', text: token.text, exact: false }
 }
 
-function ordered(op: Op): boolean {
+function isOrdering(op: ComparisonOp): boolean {
   return op !== '=' && op !== '!='
 }
 
-function needHealth(token: ExprToken): (typeof HEALTH)[number] {
-  const state = HEALTH.find((one) => one === token.text)
-  if (state === undefined) reject(`a state is ${either(HEALTH)}, not "${token.text}"`, token.column, nearest(token.text, HEALTH))
+function parseHealthState(token: ExprToken): (typeof HEALTH_STATES)[number] {
+  const state = HEALTH_STATES.find((item) => item === token.text)
+  if (state === undefined)
+    reject(`a state is ${joinWithOr(HEALTH_STATES)}, not "${token.text}"`, token.column, nearestWord(token.text, HEALTH_STATES))
   return state
 }
 
-function parseRibbon(expression: Expression, op: Op): Operand {
+function parseRibbon(expression: ExpressionLexer, op: ComparisonOp): Operand {
   const first = expression.peek()
-  if (ordered(op)) reject(`a ribbon is compared with = or !=, not ${op}`, first.column)
-  const states: (typeof HEALTH)[number][] = []
-  while (expression.peek().kind === 'word' && !isTime(expression.peek())) states.push(needHealth(expression.next()))
+  if (isOrdering(op)) reject(`a ribbon is compared with = or !=, not ${op}`, first.column)
+  const states: (typeof HEALTH_STATES)[number][] = []
+  while (expression.peek().kind === 'word' && !isTimeKeyword(expression.peek())) states.push(parseHealthState(expression.next()))
   if (states.length === 0) reject('a ribbon is a list of states, ribbon = healthy degraded', first.column)
   return { kind: 'ribbon', states }
 }
 
-function isTime(token: ExprToken): boolean {
+function isTimeKeyword(token: ExprToken): boolean {
   return token.kind === 'word' && (token.text === 'within' || token.text === 'for')
 }
 
-function parseTime(expression: Expression, word: 'expect' | 'always', claim: Claim): Expectation['time'] {
+function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim: Claim): Expectation['time'] {
   const kind = claim.kind === 'statement' ? claim.statement.kind : 'comparison'
   const verdict = kind === 'verdict' || kind === 'used'
   const token = expression.peek()
-  if (!isTime(token)) {
+  if (!isTimeKeyword(token)) {
     const untimed = word === 'always' || verdict || kind === 'live'
     return untimed ? null : { kind: 'within', ms: kind === 'health' ? HEALTH_WITHIN_MS : DEFAULT_WITHIN_MS }
   }
@@ -324,15 +332,15 @@ function parseTime(expression: Expression, word: 'expect' | 'always', claim: Cla
   const ms = takeDuration(expression)
   if (token.text === 'for') {
     const next = expression.peek()
-    if (isTime(next) && next.text === 'within') reject('within comes before for: within 8s for 2s', next.column)
+    if (isTimeKeyword(next) && next.text === 'within') reject('within comes before for: within 8s for 2s', next.column)
     return { kind: 'for', ms }
   }
-  if (word === 'always' || !isTime(expression.peek()) || expression.peek().text !== 'for') return { kind: 'within', ms }
+  if (word === 'always' || !isTimeKeyword(expression.peek()) || expression.peek().text !== 'for') return { kind: 'within', ms }
   return { kind: 'within', ms, steadyMs: takeDuration(expression) }
 }
 
-/** Of `within` or `for`, which is next. */
-function takeDuration(expression: Expression): number {
+/** Consumes the keyword `within` or `for`, and its duration. */
+function takeDuration(expression: ExpressionLexer): number {
   const { text } = expression.next()
   const duration = expression.next()
   const given = duration.text === '' ? '' : `, not "${duration.text}"`

@@ -1,3 +1,4 @@
+/** The lexer for the expression syntax of facts and node sets. */
 import { reject } from './errors.ts'
 import { isBlank, readQuoted } from './tokens.ts'
 
@@ -11,13 +12,13 @@ export interface ExprToken {
 
 const PUNCT = /^(?:!=|<=|>=|[()=<>,|])/
 
-/** Reads facts and sets, where brackets, commas and comparisons stand without blanks: `commit(leader)>=$c`. */
-export class Expression {
+/** Splits text in which brackets, commas and operators need no surrounding spaces: `commit(leader)>=$c`. */
+export class ExpressionLexer {
   readonly #source: string
   readonly #end: number
   #at: number
 
-  /** Reads the part of the line between the two offsets; columns are those of the whole line. */
+  /** Reads the line from `start` to `end`. Columns refer to the whole line. */
   constructor(source: string, start: number, end: number) {
     this.#source = source
     this.#at = start
@@ -25,7 +26,7 @@ export class Expression {
   }
 
   get column(): number {
-    this.#skip()
+    this.#skipBlanks()
     return this.#at + 1
   }
 
@@ -37,7 +38,7 @@ export class Expression {
   }
 
   next(): ExprToken {
-    this.#skip()
+    this.#skipBlanks()
     const start = this.#at
     const column = start + 1
     if (start >= this.#end) return { kind: 'end', text: '', column, end: start }
@@ -51,7 +52,7 @@ export class Expression {
     return { kind: punct === undefined ? 'word' : 'punct', text: this.#source.slice(start, this.#at), column, end: this.#at }
   }
 
-  /** Takes the word or sign if it is next. */
+  /** Consumes the next token if it is this word or punctuation. */
   take(text: string): boolean {
     const token = this.peek()
     if (token.kind === 'quoted' || token.text !== text || token.kind === 'end') return false
@@ -59,19 +60,19 @@ export class Expression {
     return true
   }
 
-  /** A closing bracket or the like must come now. */
+  /** Consumes the required token `text`, or rejects with `why`. */
   need(text: string, why: string): void {
     const token = this.peek()
     if (!this.take(text)) reject(`${why}: "${text}" is missing${token.kind === 'end' ? '' : ` before "${token.text}"`}`, token.column)
   }
 
-  /** Nothing may be left. */
+  /** Rejects any remaining token. */
   finish(what: string): void {
     const token = this.peek()
     if (token.kind !== 'end') reject(`unexpected "${token.text}" after ${what}`, token.column)
   }
 
-  #skip(): void {
+  #skipBlanks(): void {
     while (this.#at < this.#end && isBlank(this.#source.charAt(this.#at))) this.#at += 1
   }
 

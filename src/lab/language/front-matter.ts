@@ -1,12 +1,12 @@
-/** The closed front matter of a lab: an unknown key is an error with its line. */
+/** Parses the YAML front matter of a lab file. Unknown keys are errors, reported with their line. */
 import { isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from 'yaml'
 import { parseDuration } from '../../machine/units.ts'
 import type { SettingChange } from './ast.ts'
-import type { ModeWords } from './context.ts'
-import { attempt } from './errors.ts'
-import { nearest } from './nearest.ts'
-import { plainFront } from './plain-front.ts'
-import { allSettings, checkSetting, completeSettings, modeNamed, refuseStart } from './settings.ts'
+import type { ModeSyntax } from './context.ts'
+import { tryParse } from './errors.ts'
+import { nearestWord } from './nearest.ts'
+import { normalizeFrontMatter } from './plain-front.ts'
+import { allSettings, checkSetting, completeSettings, findSettingsConflict, requireMode } from './settings.ts'
 
 export interface FrontMatter {
   readonly title: string | null
@@ -15,13 +15,13 @@ export interface FrontMatter {
   readonly limitMs: number
   readonly checks: boolean
   readonly runs: readonly {
-    readonly mode: ModeWords
+    readonly mode: ModeSyntax
     readonly given: readonly SettingChange[]
     readonly settings: Readonly<Record<string, string>>
   }[]
 }
 
-export type Report = (line: number, message: string, nearest?: string) => void
+export type ProblemReporter = (line: number, message: string, nearest?: string) => void
 
 export const DEFAULT_LIMIT_MS = 120_000
 const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks']
@@ -32,12 +32,17 @@ interface Entry {
   readonly node: Node | null
 }
 
-/** Reports all it finds; null if so little is right that no mode is known. `firstLine`: the file's line of the text's first. */
-export function readFrontMatter(text: string, firstLine: number, modes: readonly ModeWords[], report: Report): FrontMatter | null {
+/** Reports every problem, and returns null if no mode can be determined. `firstLine` is the line of the file on which `text` starts. */
+export function readFrontMatter(
+  text: string,
+  firstLine: number,
+  modes: readonly ModeSyntax[],
+  report: ProblemReporter,
+): FrontMatter | null {
   const counter = new LineCounter()
-  const document = parseDocument(plainFront(text), { lineCounter: counter, prettyErrors: false, logLevel: 'silent' })
+  const document = parseDocument(normalizeFrontMatter(text), { lineCounter: counter, prettyErrors: false, logLevel: 'silent' })
   const lineAt = (offset: number): number => firstLine + Math.max(1, counter.linePos(offset).line) - 1
-  for (const error of document.errors) report(lineAt(error.pos[0]), `front matter: ${reasonOf(error)}`)
+  for (const error of document.errors) report(lineAt(error.pos[0]), `front matter: ${explainYamlError(error)}`)
   if (document.errors.length > 0) return null
   if (!isMap(document.contents)) {
     report(firstLine, 'front matter holds lines like mode: raft')
@@ -57,8 +62,8 @@ export function readFrontMatter(text: string, firstLine: number, modes: readonly
   }
 }
 
-/** Few who write a lab know YAML. */
-function reasonOf({ code, message }: { readonly code: string; readonly message: string }): string {
+/** Rewords a YAML parser error for authors who do not know YAML. */
+function explainYamlError({ code, message }: { readonly code: string; readonly message: string }): string {
   if (code === 'DUPLICATE_KEY') return 'this key is there twice; keys are unique'
   const example = 'a line reads like nodes: 5, and a text with signs such as : # [ { stands in quotes'
   return `this cannot be read: ${example} (${message.split('\n')[0] ?? 'no YAML'})`
@@ -72,22 +77,22 @@ function entriesOf(map: YAMLMap, lineAt: (offset: number) => number): Entry[] {
   }))
 }
 
-/** As written, so that `seed: 007` and `nodes: 5` stay what they are. */
+/** Returns the scalar's source text, so that YAML typing does not change a value such as `seed: 007`. */
 function scalarText(node: Node | null): string | null {
   if (!isScalar(node) || node.value === null) return null
   return typeof node.value === 'string' ? node.value : (node.source ?? String(node.value))
 }
 
-function chooseModes(entries: readonly Entry[], firstLine: number, modes: readonly ModeWords[], report: Report): ModeWords[] {
+function chooseModes(entries: readonly Entry[], firstLine: number, modes: readonly ModeSyntax[], report: ProblemReporter): ModeSyntax[] {
   const entry = entries.find(({ key }) => key === 'mode')
   if (entry === undefined) {
     report(firstLine, `front matter needs a mode, for example mode: ${modes[0]?.name ?? 'raft'}`)
     return []
   }
   const names = isSeq(entry.node) ? entry.node.items.map((item) => scalarText(item as Node)) : [scalarText(entry.node)]
-  const chosen: ModeWords[] = []
+  const chosen: ModeSyntax[] = []
   for (const name of names) {
-    const found = attempt(() => modeNamed(modes, (name ?? '').toLowerCase(), 1))
+    const found = tryParse(() => requireMode(modes, (name ?? '').toLowerCase(), 1))
     if (!found.ok) report(entry.line, found.error.message, found.error.nearest)
     else if (chosen.includes(found.value)) report(entry.line, `mode ${found.value.name} is named twice`)
     else chosen.push(found.value)
@@ -95,19 +100,24 @@ function chooseModes(entries: readonly Entry[], firstLine: number, modes: readon
   return chosen
 }
 
-function reportUnknown(entries: readonly Entry[], chosen: readonly ModeWords[], modes: readonly ModeWords[], report: Report): void {
+function reportUnknown(
+  entries: readonly Entry[],
+  chosen: readonly ModeSyntax[],
+  modes: readonly ModeSyntax[],
+  report: ProblemReporter,
+): void {
   const settings = chosen.flatMap((mode) => allSettings(mode, modes).map(({ name }) => name))
   const known = [...new Set([...KEYS, ...settings, ...chosen.map(({ name }) => name)])]
   for (const { key, line } of entries) {
     if (known.includes(key)) continue
     const elsewhere = modes.some(({ name }) => name === key) ? `; this lab's mode is ${chosen.map(({ name }) => name).join(', ')}` : ''
-    const near = elsewhere === '' ? nearest(key, known) : undefined
+    const near = elsewhere === '' ? nearestWord(key, known) : undefined
     const all = elsewhere === '' && near === undefined ? `; the keys are ${known.join(' ')}` : ''
     report(line, `unknown key ${key}${elsewhere}${all}`, near)
   }
 }
 
-function textAt(entries: readonly Entry[], name: string, report: Report): string | null {
+function textAt(entries: readonly Entry[], name: string, report: ProblemReporter): string | null {
   const entry = entries.find(({ key }) => key === name)
   if (entry === undefined) return null
   const text = scalarText(entry.node)
@@ -121,7 +131,7 @@ function tagsAt(entries: readonly Entry[]): string[] {
   return tags.map((tag) => tag.trim()).filter((tag) => tag !== '')
 }
 
-function limitAt(entries: readonly Entry[], report: Report): number {
+function limitAt(entries: readonly Entry[], report: ProblemReporter): number {
   const entry = entries.find(({ key }) => key === 'limit')
   if (entry === undefined) return DEFAULT_LIMIT_MS
   const ms = parseDuration(scalarText(entry.node) ?? '')
@@ -129,7 +139,7 @@ function limitAt(entries: readonly Entry[], report: Report): number {
   return ms ?? DEFAULT_LIMIT_MS
 }
 
-function checksAt(entries: readonly Entry[], report: Report): boolean {
+function checksAt(entries: readonly Entry[], report: ProblemReporter): boolean {
   const entry = entries.find(({ key }) => key === 'checks')
   if (entry === undefined) return true
   if (scalarText(entry.node) !== 'none') report(entry.line, "checks takes none; without it the mode's checks end the lab")
@@ -137,29 +147,29 @@ function checksAt(entries: readonly Entry[], report: Report): boolean {
 }
 
 function runOf(
-  mode: ModeWords,
+  mode: ModeSyntax,
   entries: readonly Entry[],
   lineAt: (offset: number) => number,
-  modes: readonly ModeWords[],
+  modes: readonly ModeSyntax[],
   firstLine: number,
-  report: Report,
+  report: ProblemReporter,
 ): FrontMatter['runs'][number] {
   const settings = allSettings(mode, modes).filter(({ name }) => name !== 'mode')
   const given: SettingChange[] = []
-  const take = (entry: Entry): void => {
+  const addSetting = (entry: Entry): void => {
     const value = scalarText(entry.node)
     const checked = value === null ? null : checkSetting(settings, entry.key, value)
     if (value === null || checked === null) report(entry.line, `${entry.key} takes one value`)
     else if (checked.ok) given.push({ name: entry.key, value: checked.value })
     else report(entry.line, checked.error.message, checked.error.nearest)
   }
-  for (const entry of entries) if (settings.some(({ name }) => name === entry.key)) take(entry)
-  const own = entries.find(({ key }) => key === mode.name)
-  if (own !== undefined && !isMap(own.node)) report(own.line, `${mode.name} takes its settings, {NAME: VALUE}`)
-  if (own !== undefined && isMap(own.node)) for (const entry of entriesOf(own.node, lineAt)) take(entry)
+  for (const entry of entries) if (settings.some(({ name }) => name === entry.key)) addSetting(entry)
+  const modeSection = entries.find(({ key }) => key === mode.name)
+  if (modeSection !== undefined && !isMap(modeSection.node)) report(modeSection.line, `${mode.name} takes its settings, {NAME: VALUE}`)
+  if (modeSection !== undefined && isMap(modeSection.node)) for (const entry of entriesOf(modeSection.node, lineAt)) addSetting(entry)
   const complete = completeSettings(mode, given, modes)
   if (!complete.ok) report(firstLine, complete.error.message, complete.error.nearest)
-  const why = complete.ok ? refuseStart(mode, complete.value) : null
+  const why = complete.ok ? findSettingsConflict(mode, complete.value) : null
   if (why !== null) report(firstLine, why)
   return { mode, given, settings: complete.ok ? complete.value : {} }
 }

@@ -1,9 +1,9 @@
-/** The words of the screen in plain sentences: what every mode has in common, and what the mode of this lab adds. */
-import type { Term } from '../../modes/mode.ts'
-import type { ModeWords } from './context.ts'
-import { isWord } from './course-words.ts'
+/** Glossary of the terms shown on screen: those common to all modes, plus each mode's own. */
+import type { GlossaryEntry } from '../../modes/mode.ts'
+import type { ModeSyntax } from './context.ts'
+import { matchesTerm } from './course-words.ts'
 
-const COMMON: readonly Term[] = [
+const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'node', means: 'one server: a process of its own on this machine' },
   { word: 'f', means: 'how many nodes may fail while the store still works' },
   { word: 'healthy', means: 'an answer came through every node just now; degraded: through some; unhealthy: through none' },
@@ -27,27 +27,27 @@ const COMMON: readonly Term[] = [
   { word: 'memory', means: 'the column that says how much memory the process of a node uses' },
 ]
 
-/** The protocol's words first. */
-export function glossaryOf(mode: ModeWords): readonly Term[] {
-  return [...(mode.glossary ?? []), ...COMMON]
+/** Returns the mode's terms, followed by the common ones. */
+export function glossaryOf(mode: ModeSyntax): readonly GlossaryEntry[] {
+  return [...(mode.glossary ?? []), ...COMMON_TERMS]
 }
 
-/** All that a word means in this mode: `siblings` is a column, and the plural of `sibling`. */
-export function termsOf(mode: ModeWords, asked: string): readonly Term[] {
-  return glossaryOf(mode).filter(({ word }) => isWord(asked, word))
+/** Returns every matching term. There can be several: `siblings` is a column and also the plural of `sibling`. */
+export function findScreenTerms(mode: ModeSyntax, query: string): readonly GlossaryEntry[] {
+  return glossaryOf(mode).filter(({ word }) => matchesTerm(query, word))
 }
 
-/** What it means in these modes, a line for each meaning: `lag` is not the same in all of them, so each line names its mode. */
-export function meaningsIn(modes: readonly ModeWords[], asked: string): readonly string[] {
+/** Returns one line per distinct definition. Each line names its mode, because a term such as `lag` differs between modes. */
+export function definitionsInModes(modes: readonly ModeSyntax[], query: string): readonly string[] {
   const all = modes.flatMap(({ name, glossary = [] }) =>
-    glossary.filter(({ word }) => isWord(asked, word)).map((term) => ({ name, ...term })),
+    glossary.filter(({ word }) => matchesTerm(query, word)).map((term) => ({ name, ...term })),
   )
-  const different = all.filter(({ means }, at) => all.findIndex((one) => one.means === means) === at)
-  return different.map(({ name, word, means }) => `${word} in ${name} mode: ${means}`)
+  const distinct = all.filter(({ means }, at) => all.findIndex((other) => other.means === means) === at)
+  return distinct.map(({ name, word, means }) => `${word} in ${name} mode: ${means}`)
 }
 
-/** For a shell, where no mode runs. */
-export function meaningsAnywhere(modes: readonly ModeWords[], asked: string): readonly string[] {
-  const common = COMMON.filter(({ word }) => isWord(asked, word))
-  return [...common.map(({ word, means }) => `${word}: ${means}`), ...meaningsIn(modes, asked)]
+/** Returns the common and the per-mode definitions, for `splitbrain learn`, where no mode is active. */
+export function allDefinitions(modes: readonly ModeSyntax[], query: string): readonly string[] {
+  const common = COMMON_TERMS.filter(({ word }) => matchesTerm(query, word))
+  return [...common.map(({ word, means }) => `${word}: ${means}`), ...definitionsInModes(modes, query)]
 }

@@ -1,62 +1,66 @@
-/** A lab file: Markdown that reads as a lesson. Everything wrong in it is reported at once, each with its line. */
+/** Parses a lab file: Markdown with front matter and `lab` and `predict` blocks. All problems are reported together, each with its line. */
 
 import { nodeIds } from '../../machine/ids.ts'
-import { frontLines, misplacedFront, splitLines } from '../../markdown/lines.ts'
+import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../markdown/lines.ts'
 import type { Settings } from '../../modes/mode.ts'
 import type { ParsedCommand } from './ast.ts'
-import type { CheckWords, LanguageContext, ModeWords } from './context.ts'
-import { type FrontMatter, type Report, readFrontMatter } from './front-matter.ts'
-import type { BlockRole, Lab, LabBlock, LabPart, LabProblem, LabRun, LabStep } from './lab-types.ts'
-import { LATER_MODES } from './later.ts'
-import { lostBlocks } from './lost-blocks.ts'
-import { type Fence, type Piece, readMarkdown, readSteps } from './markdown.ts'
-import { nearest } from './nearest.ts'
+import type { CheckDescription, LanguageContext, ModeSyntax } from './context.ts'
+import { type FrontMatter, type ProblemReporter, readFrontMatter } from './front-matter.ts'
+import type { BlockRole, LabBlock, LabPart, LabProblem, LabRun, LabStep, ParsedLab } from './lab-types.ts'
+import { MODE_NAME_HINTS } from './later.ts'
+import { findSkippedBlocks } from './lost-blocks.ts'
+import { type Fence, type MarkdownPiece, readMarkdown, readSteps } from './markdown.ts'
+import { nearestWord } from './nearest.ts'
 import { parseLine } from './parse.ts'
-import { asSeen } from './plain-line.ts'
+import { normalizeForComparison } from './plain-line.ts'
 import { readPrediction } from './predict.ts'
-import { type ViewName, viewIn } from './view-names.ts'
+import { parseViewDirective, type ViewName } from './view-names.ts'
 
 export interface LabContext {
-  /** All modes there are. */
-  readonly modes: readonly ModeWords[]
-  /** Checkers by name beyond those of the modes. */
-  readonly checkers?: readonly CheckWords[]
+  /** All available modes. */
+  readonly modes: readonly ModeSyntax[]
+  /** Checkers in addition to those of the modes. */
+  readonly checkers?: readonly CheckDescription[]
 }
 
-export type LabResult = { readonly ok: true; readonly lab: Lab } | { readonly ok: false; readonly problems: readonly LabProblem[] }
+export type LabParseResult =
+  | { readonly ok: true; readonly lab: ParsedLab }
+  | { readonly ok: false; readonly problems: readonly LabProblem[] }
 
-const LONGEST_FILE = 2_000_000
+const MAX_FILE_LENGTH = 2_000_000
 
-/** The key as YAML lets one write it: bare, in quotes, or in a `{…}` map. */
+/** Matches the `mode` key in any YAML form: bare, quoted, or inside a `{…}` map. */
 const MODE_KEY = /^\s*(?:\{(?:[^,]*,)*\s*)?["']?mode["']?\s*:/i
 
-/** Does a folder run take this file: has its front matter a `mode`? */
+/** Whether the front matter has a `mode` key, which makes the file a lab when its folder is run. */
 export function isLabText(text: string): boolean {
-  const lines = splitLines(text.slice(0, LONGEST_FILE))
-  const front = frontLines(lines)
-  // One that is misplaced is told, not passed over.
-  return front === null ? misplacedFront(lines) !== null : front.lines.some((line) => MODE_KEY.test(asSeen(line).normalize('NFKC')))
+  const lines = splitLines(text.slice(0, MAX_FILE_LENGTH))
+  const front = findFrontMatter(lines)
+  // A file with misplaced front matter counts as a lab, so that the mistake is reported instead of skipped.
+  return front === null
+    ? findMisplacedFrontMatter(lines) !== null
+    : front.lines.some((line) => MODE_KEY.test(normalizeForComparison(line).normalize('NFKC')))
 }
 
-export function parseLab(text: string, file: string, context: LabContext): LabResult {
+export function parseLab(text: string, file: string, context: LabContext): LabParseResult {
   const problems: LabProblem[] = []
-  const told = new Set<string>()
-  const report: Report = (line, message, near) => {
-    if (told.has(`${line} ${message}`)) return
-    told.add(`${line} ${message}`)
+  const reported = new Set<string>()
+  const report: ProblemReporter = (line, message, near) => {
+    if (reported.has(`${line} ${message}`)) return
+    reported.add(`${line} ${message}`)
     problems.push(near === undefined ? { file, line, message } : { file, line, message, nearest: near })
   }
-  if (text.length > LONGEST_FILE) report(1, `the file has ${text.length} characters; ${LONGEST_FILE} are the most`)
+  if (text.length > MAX_FILE_LENGTH) report(1, `the file has ${text.length} characters; ${MAX_FILE_LENGTH} are the most`)
   const lab = problems.length > 0 ? null : readLab(text, file, context, report)
   if (lab !== null && problems.length === 0) return { ok: true, lab }
   return { ok: false, problems: problems.sort((a, b) => a.line - b.line) }
 }
 
-function readLab(text: string, file: string, context: LabContext, report: Report): Lab | null {
+function readLab(text: string, file: string, context: LabContext, report: ProblemReporter): ParsedLab | null {
   const pieces = readMarkdown(text)
   const first = pieces[0]
   if (first?.kind !== 'front') {
-    const hidden = misplacedFront(splitLines(text))
+    const hidden = findMisplacedFrontMatter(splitLines(text))
     const front = 'a lab begins with front matter: a line ---, lines like mode: raft, a line ---'
     if (hidden === null) report(1, front)
     else report(hidden, 'front matter stands at the very top of the file; move what is above it below it')
@@ -68,7 +72,7 @@ function readLab(text: string, file: string, context: LabContext, report: Report
   }
   const front = readFrontMatter(first.text, first.line, context.modes, report)
   if (front === null) return null
-  for (const { line, why, shown } of lostBlocks(text)) if (!shown) report(line, why)
+  for (const { line, why, shown } of findSkippedBlocks(text)) if (!shown) report(line, why)
   const title = front.title ?? headingOf(pieces) ?? file
   const runs = front.runs.map((run) => readRun(run, front, title, pieces, context, report))
   if (!runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab'))) report(first.line, 'a lab needs a ```lab block with commands')
@@ -76,7 +80,7 @@ function readLab(text: string, file: string, context: LabContext, report: Report
   return { file, title, tags, language, limitMs, checks, runs }
 }
 
-function headingOf(pieces: readonly Piece[]): string | undefined {
+function headingOf(pieces: readonly MarkdownPiece[]): string | undefined {
   const heading = pieces.find(({ kind }) => kind === 'heading')
   return heading?.kind === 'heading' ? heading.text : undefined
 }
@@ -85,11 +89,11 @@ function readRun(
   run: FrontMatter['runs'][number],
   front: FrontMatter,
   title: string,
-  pieces: readonly Piece[],
+  pieces: readonly MarkdownPiece[],
   context: LabContext,
-  report: Report,
+  report: ProblemReporter,
 ): LabRun {
-  const reader = new RunReader(run.mode, run.settings, context, report)
+  const reader = new BlockParser(run.mode, run.settings, context, report)
   const modes = front.runs.map(({ mode }) => mode.name)
   const parts: LabPart[] = []
   const exercise = pieces.some(isTodo)
@@ -100,7 +104,7 @@ function readRun(
     if (piece.kind !== 'fence') continue
     const word = piece.info.split(/\s+/)[0]
     if ((word === 'lab' || word === 'predict') && !piece.closed) report(piece.line, `this ${word} block is never closed`)
-    if (word !== 'predict' && word !== 'lab') parts.push(codeOf(piece))
+    if (word !== 'predict' && word !== 'lab') parts.push(fenceAsProse(piece))
     if (word === 'predict') parts.push(readPrediction(piece, heading, report, exercise))
     if (word === 'lab') {
       const block = reader.block(piece, heading, modes)
@@ -119,94 +123,95 @@ function readRun(
   }
 }
 
-/** A block that is no part of the experiment belongs to the prose around it. */
-function codeOf({ info, line, body }: Fence): LabPart {
+/** Any other fenced block is treated as prose. */
+function fenceAsProse({ info, line, body }: Fence): LabPart {
   return { kind: 'prose', text: [`~~~~~~${info}`, ...body, '~~~~~~'].join('\n'), line }
 }
 
-/** A block that a student fills in makes an exercise of the file. */
-function isTodo(piece: Piece): boolean {
+/** Whether the piece is a `lab todo` block, which makes the file an exercise. */
+function isTodo(piece: MarkdownPiece): boolean {
   return piece.kind === 'fence' && /^lab\s(?:\S+\s+)?todo\b/.test(piece.info)
 }
 
-function reportUnmatchedChecks(parts: readonly LabPart[], report: Report): void {
+function reportUnmatchedChecks(parts: readonly LabPart[], report: ProblemReporter): void {
   const todos: string[] = []
   for (const part of parts) {
     if (part.kind !== 'lab' || part.role.kind === 'steps') continue
     const { kind, name } = part.role
     if (kind === 'todo' && todos.includes(name)) report(part.line, `there are two blocks lab todo ${name}`)
     if (kind === 'todo') todos.push(name)
-    else if (!todos.includes(name)) report(part.line, `lab check ${name} has no lab todo ${name} above it`, nearest(name, todos))
+    else if (!todos.includes(name)) report(part.line, `lab check ${name} has no lab todo ${name} above it`, nearestWord(name, todos))
   }
 }
 
-/** What stands above a command, in words. */
-interface Comment {
+/** The comment lines above a command in a lab block. */
+interface StepComment {
   readonly line: number
   readonly words: string
   readonly yours: boolean
   readonly view?: ViewName
 }
 
-/** `# you: Kill the leader.` is a task, and `# view: log` asks for a view. Several other lines are one text. */
-function comment(source: string, line: number, before: Comment | null): Comment | null {
+/** `# you: Kill the leader.` is a task for the student, and `# view: log` selects a view. Other consecutive comment lines are joined. */
+function parseStepComment(source: string, line: number, before: StepComment | null): StepComment | null {
   const words = source.replace(/^[\s#]+/, '').trim()
   if (words === '') return before
-  const known = before ?? { line, words: '', yours: false }
-  const view = viewIn(words)
-  if (view !== null) return { ...known, view }
+  const current = before ?? { line, words: '', yours: false }
+  const view = parseViewDirective(words)
+  if (view !== null) return { ...current, view }
   const task = /^you:\s*/i.exec(words)
-  if (task !== null) return { ...known, line, words: words.slice(task[0].length), yours: true }
-  return { ...known, words: `${known.words} ${words}`.trimStart() }
+  if (task !== null) return { ...current, line, words: words.slice(task[0].length), yours: true }
+  return { ...current, words: `${current.words} ${words}`.trimStart() }
 }
 
-function spoken(said: Comment | null): Pick<LabStep, 'says' | 'yours' | 'view'> {
-  if (said === null) return {}
-  const { words, yours, view } = said
+function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says' | 'yours' | 'view'> {
+  if (pendingComment === null) return {}
+  const { words, yours, view } = pendingComment
   return { ...((words !== '' || yours) && { says: words }), ...(yours && { yours }), ...(view !== undefined && { view }) }
 }
 
-const MOST_POINTS = 1000
+const MAX_POINTS = 1000
 
-/** Null: the words do not say. */
+/** Returns the value of `points=N`, or null if it is missing or out of range. */
 function pointsOf(words: readonly string[]): number | null {
   const points = Number(/^points=([1-9]\d{0,3})$/.exec(words[0] ?? '')?.[1] ?? 0)
-  return points >= 1 && points <= MOST_POINTS ? points : null
+  return points >= 1 && points <= MAX_POINTS ? points : null
 }
 
-/** Reads the blocks of one mode in order, since `let` and `reset nodes=` change what later lines may say. */
-class RunReader {
-  readonly #mode: ModeWords
-  /** The mode whose words are read now: a `reset mode=` changes it. */
-  #spoken: ModeWords
+/** Parses the blocks for one mode in order, because `let`, `join` and `reset` change what later lines may name. */
+class BlockParser {
+  readonly #mode: ModeSyntax
+  /** The mode whose syntax currently applies; `reset mode=` changes it. */
+  #currentMode: ModeSyntax
   readonly #context: LabContext
-  readonly #report: Report
+  readonly #report: ProblemReporter
   readonly #variables: string[] = []
   #nodes: readonly string[]
-  /** How many nodes a fresh cluster has. */
-  #started: number
+  /** Number of nodes after a `reset`. */
+  #initialNodeCount: number
   #settings: Settings
 
-  constructor(mode: ModeWords, settings: Settings, context: LabContext, report: Report) {
+  constructor(mode: ModeSyntax, settings: Settings, context: LabContext, report: ProblemReporter) {
     const nodes = Number(settings.nodes ?? 5)
     this.#settings = settings
     this.#mode = mode
-    this.#spoken = mode
+    this.#currentMode = mode
     this.#context = context
     this.#report = report
     this.#nodes = nodeIds(nodes)
-    this.#started = nodes
+    this.#initialNodeCount = nodes
   }
 
-  /** Null for a block of another mode. */
+  /** Returns null for a block that is restricted to another mode. */
   block(fence: Fence, heading: string, modes: readonly string[]): LabBlock | null {
     const [, ...words] = fence.info.split(/\s+/)
     const all = this.#context.modes.map(({ name }) => name)
-    const own = words[0] !== undefined && (all.includes(words[0]) || Object.hasOwn(LATER_MODES, words[0])) ? words.shift() : undefined
-    if (own !== undefined && !modes.includes(own))
-      this.#report(fence.line, `this block is for ${own}, which is not among the lab's modes (${modes.join(', ')})`)
+    const blockMode =
+      words[0] !== undefined && (all.includes(words[0]) || Object.hasOwn(MODE_NAME_HINTS, words[0])) ? words.shift() : undefined
+    if (blockMode !== undefined && !modes.includes(blockMode))
+      this.#report(fence.line, `this block is for ${blockMode}, which is not among the lab's modes (${modes.join(', ')})`)
     const role = this.#role(words, fence.line)
-    if (own !== undefined && own !== this.#mode.name) return null
+    if (blockMode !== undefined && blockMode !== this.#mode.name) return null
     const steps = this.#steps(fence, role.kind === 'todo')
     return { kind: 'lab', line: fence.line, heading, role, steps }
   }
@@ -218,7 +223,7 @@ class RunReader {
       this.#report(
         line,
         `after lab stands a mode, todo NAME or check NAME, not ${kind}`,
-        nearest(kind, ['todo', 'check', ...this.#context.modes.map((mode) => mode.name)]),
+        nearestWord(kind, ['todo', 'check', ...this.#context.modes.map((mode) => mode.name)]),
       )
       return { kind: 'steps' }
     }
@@ -228,7 +233,7 @@ class RunReader {
     if (name === undefined || others.length > (points === null ? 0 : 1))
       this.#report(
         line,
-        kind === 'check' ? `lab check takes one name, and points=1 to points=${MOST_POINTS} and hidden` : 'lab todo takes one name',
+        kind === 'check' ? `lab check takes one name, and points=1 to points=${MAX_POINTS} and hidden` : 'lab todo takes one name',
       )
     if (kind === 'todo') return { kind, name: name ?? '' }
     return { kind, name: name ?? '', points: points ?? 1, ...(hidden ? { hidden } : {}) }
@@ -243,7 +248,7 @@ class RunReader {
       this.#report(line, message)
     }
     const steps: LabStep[] = []
-    let said: Comment | null = null
+    let pendingComment: StepComment | null = null
     for (const { line, source, before, expected } of raw) {
       const parsed = parseLine(source, this.#language())
       if (!parsed.ok) {
@@ -252,14 +257,15 @@ class RunReader {
       }
       if (parsed.command.name === 'nothing') {
         if (expected.length > 0) this.#report(line, 'an answer stands below a comment; a command begins with "> "')
-        said = comment(source, line, said)
+        pendingComment = parseStepComment(source, line, pendingComment)
         continue
       }
-      this.#learn(parsed.command)
-      steps.push({ line, command: parsed.command, expected: expected.map(({ text }) => text), ...spoken(said) })
-      said = null
+      this.#trackEffects(parsed.command)
+      steps.push({ line, command: parsed.command, expected: expected.map(({ text }) => text), ...commentFields(pendingComment) })
+      pendingComment = null
     }
-    if (said?.yours === true) this.#report(said.line, 'a task for the student stands above its command, and there is none below this one')
+    if (pendingComment?.yours === true)
+      this.#report(pendingComment.line, 'a task for the student stands above its command, and there is none below this one')
     if (raw.length === 0 && stray.length === 0 && !mayBeEmpty)
       this.#report(fence.line, 'this lab block holds no command; commands begin with "> "')
     return steps
@@ -267,25 +273,25 @@ class RunReader {
 
   #language(): LanguageContext {
     const { checkers, modes } = this.#context
-    const base = { mode: this.#spoken, modes, nodes: this.#nodes, variables: this.#variables }
+    const base = { mode: this.#currentMode, modes, nodes: this.#nodes, variables: this.#variables }
     return checkers === undefined ? base : { ...base, checkers }
   }
 
-  #learn(command: ParsedCommand): void {
+  #trackEffects(command: ParsedCommand): void {
     if (command.name === 'let') this.#variables.push(command.variable)
     if (command.name === 'reset') {
-      this.#spoken = this.#context.modes.find(({ name }) => name === command.mode) ?? this.#spoken
-      this.#started = command.nodes ?? this.#started
-      this.#nodes = nodeIds(this.#started)
+      this.#currentMode = this.#context.modes.find(({ name }) => name === command.mode) ?? this.#currentMode
+      this.#initialNodeCount = command.nodes ?? this.#initialNodeCount
+      this.#nodes = nodeIds(this.#initialNodeCount)
       this.#settings = { ...this.#settings, ...Object.fromEntries(command.settings.map(({ name, value }) => [name, value])) }
     }
-    // Whether it comes in, or goes, is known when it runs: a name that may be there is no slip.
+    // Whether a join succeeds is known only at run time, so accept the node's name from here on.
     if (command.name === 'join' && typeof command.node === 'string' && !this.#nodes.includes(command.node))
       this.#nodes = [...this.#nodes, command.node]
     if (command.name === 'mode-cluster' && Array.isArray(command.about)) {
-      const spec = this.#spoken.clusterCommands?.find(({ name }) => name === command.word)
-      this.#nodes = [...this.#nodes, ...(spec?.newServers?.(command.about[0], this.#nodes, this.#settings) ?? [])]
+      const spec = this.#currentMode.clusterCommands?.find(({ name }) => name === command.word)
+      this.#nodes = [...this.#nodes, ...(spec?.nodesToStart?.(command.about[0], this.#nodes, this.#settings) ?? [])]
     }
-    if (command.name === 'at') this.#learn(command.command)
+    if (command.name === 'at') this.#trackEffects(command.command)
   }
 }

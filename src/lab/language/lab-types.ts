@@ -1,15 +1,16 @@
+/** The types of a parsed lab file. */
 import type { ParsedCommand, SettingChange } from './ast.ts'
 import type { ViewName } from './view-names.ts'
 
-/** A lab file, read. `runs` has one entry for each of its modes: the same text against each mode's words. */
-export interface Lab {
+/** A parsed lab file. `runs` has one entry per mode: the same text, parsed with that mode's syntax. */
+export interface ParsedLab {
   readonly file: string
   readonly title: string
   readonly tags: readonly string[]
   readonly language: string
-  /** The lab's time. */
+  /** The lab's time limit. */
   readonly limitMs: number
-  /** The mode's own checks end the lab. */
+  /** Whether the mode's checks run at the end of the lab. */
   readonly checks: boolean
   readonly runs: readonly LabRun[]
 }
@@ -17,11 +18,11 @@ export interface Lab {
 export interface LabRun {
   readonly mode: string
   readonly nodes: number
-  /** Null: draw one, and say which. */
+  /** The seed; null means that a random one is drawn and reported. */
   readonly seed: string | null
-  /** Every setting, in its normal form. */
+  /** All settings, in normalized form. */
   readonly settings: Readonly<Record<string, string>>
-  /** What the file itself says, to put `--flags` on top or to write it again. */
+  /** Only the settings that the file names. Command-line flags are applied on top of them. */
   readonly given: readonly SettingChange[]
   readonly parts: readonly LabPart[]
 }
@@ -37,7 +38,7 @@ export interface Prediction {
   readonly line: number
   readonly heading: string
   readonly question: string
-  /** `unclear`: what stands where a tick should, in a student's file. `why`: why it is wrong, for whoever chose it. */
+  /** `unclear` is an unrecognized mark in a student's checkbox. `why` explains why a choice is wrong. */
   readonly choices: readonly { readonly text: string; readonly right: boolean; readonly unclear?: string; readonly why?: string }[]
   readonly because: string
 }
@@ -45,13 +46,16 @@ export interface Prediction {
 export interface LabBlock {
   readonly kind: 'lab'
   readonly line: number
-  /** The heading above; the title if there is none. */
+  /** The nearest heading above the block, or the lab's title. */
   readonly heading: string
   readonly role: BlockRole
   readonly steps: readonly LabStep[]
 }
 
-/** `todo`: a student fills it in; `check`: it judges the todo of that name, and `splitbrain mark` gives so many points for it. `hidden`: the handout has none of it. */
+/**
+ * A student fills in a `todo` block. A `check` block tests the todo of the same name, and is worth `points` in `splitbrain mark`. A
+ * `hidden` check is left out of the handout.
+ */
 export type BlockRole =
   | { readonly kind: 'steps' }
   | { readonly kind: 'todo'; readonly name: string }
@@ -60,13 +64,13 @@ export type BlockRole =
 export interface LabStep {
   readonly line: number
   readonly command: ParsedCommand
-  /** Patterns for `matchAnswer`; empty: the answer must be ok, or a value. */
+  /** Patterns for `matchAnswer`. If there are none, the answer's status must be ok. */
   readonly expected: readonly string[]
-  /** The comment above it, for whoever plays the lab. */
+  /** The comment above the command, which `play` shows. */
   readonly says?: string
-  /** `play` leaves it to the student, and `says` is the task. */
+  /** Set if the student must type this step in `play`; `says` is then the task. */
   readonly yours?: true
-  /** What `play` shows from this step on. */
+  /** The view that `play` switches to at this step. */
   readonly view?: ViewName
 }
 
@@ -77,7 +81,7 @@ export interface LabProblem {
   readonly nearest?: string
 }
 
-/** `labs/smoke.md:4: unknown key nods. Did you mean nodes?` */
+/** Formats a problem on one line: `labs/smoke.md:4: unknown key nods. Did you mean nodes?` */
 export function describeLabProblem(problem: LabProblem): string {
   const hint = problem.nearest === undefined ? '' : `. Did you mean ${problem.nearest}?`
   return `${problem.file}:${problem.line}: ${problem.message}${hint}`

@@ -1,43 +1,43 @@
-/** Who decides has another name in each mode: leader, primary. A word of one mode is answered in another with the word that is right there. */
-import { USUAL_WORDS } from '../../modes/lead-words.ts'
-import type { LeadWords } from '../../modes/mode.ts'
-import { type LanguageContext, type ModeWords, modesOf } from './context.ts'
-import { rejectLater } from './errors.ts'
+/** Translates role names between modes (leader or primary, follower or backup, term or epoch), for parsing, errors and help. */
+import { DEFAULT_LEADER_LABELS } from '../../modes/lead-words.ts'
+import type { LeaderLabels } from '../../modes/mode.ts'
+import { type LanguageContext, type ModeSyntax, modesOf } from './context.ts'
+import { rejectUnavailable } from './errors.ts'
 
-type Role = Exclude<keyof LeadWords, 'event'>
+type Role = Exclude<keyof LeaderLabels, 'event'>
 
-/** Those that are sets of nodes. */
-const SETS = ['lead', 'follow', 'followAll'] as const satisfies readonly Role[]
-const ROLES = [...SETS, 'term'] as const satisfies readonly Role[]
+/** The roles that denote node sets. */
+const SET_ROLES = ['lead', 'follow', 'followAll'] as const satisfies readonly Role[]
+const ROLES = [...SET_ROLES, 'term'] as const satisfies readonly Role[]
 
-/** What the word means as a set of nodes; undefined where the mode has no such word. */
-export function ledSet({ led }: ModeWords, word: string): (typeof SETS)[number] | undefined {
-  return led === undefined ? undefined : SETS.find((role) => led[role] === word)
+/** Returns the role that the word denotes as a node set in this mode, or undefined. */
+export function setRoleOf({ leaderLabels: led }: ModeSyntax, word: string): (typeof SET_ROLES)[number] | undefined {
+  return led === undefined ? undefined : SET_ROLES.find((role) => led[role] === word)
 }
 
-/** The words of another mode that has this one as a set of nodes, if any does. */
-export function ledElsewhere(context: LanguageContext, word: string): LeadWords | undefined {
-  return modesOf(context).find((mode) => mode !== context.mode && ledSet(mode, word) !== undefined)?.led
+/** Returns the role names of another mode in which the word is a node set, if there is one. */
+export function roleNamesInOtherMode(context: LanguageContext, word: string): LeaderLabels | undefined {
+  return modesOf(context).find((mode) => mode !== context.mode && setRoleOf(mode, word) !== undefined)?.leaderLabels
 }
 
-/** Rejects `leader` where they say primary, with the right word. Does nothing in a mode where no node decides. */
-export function rejectOtherWord(word: string, column: number, context: LanguageContext): void {
-  const { name, led } = context.mode
+/** Rejects another mode's role name, such as `leader` in primary mode, and suggests the right one. Does nothing in a leaderless mode. */
+export function rejectForeignRoleName(word: string, column: number, context: LanguageContext): void {
+  const { name, leaderLabels: led } = context.mode
   if (led === undefined) return
-  for (const { led: other } of modesOf(context)) {
-    const role = ROLES.find((one) => other?.[one] === word)
-    if (role !== undefined && led[role] !== word) rejectLater(`${name} mode has no ${word}; try ${led[role]}`, column)
+  for (const { leaderLabels: other } of modesOf(context)) {
+    const role = ROLES.find((candidate) => other?.[candidate] === word)
+    if (role !== undefined && led[role] !== word) rejectUnavailable(`${name} mode has no ${word}; try ${led[role]}`, column)
   }
 }
 
 /**
- * The common commands are written with the usual words, and shown with those of the mode: `kill leader` is `kill primary` there. Part of a name,
- * such as `election/first-leader`, is no such word.
+ * Rewrites help text with the mode's role names: `kill leader` becomes `kill primary`. Parts of longer names, such as
+ * `election/first-leader`, stay.
  */
-export function inWordsOf({ led }: ModeWords, text: string): string {
+export function withModeRoleNames({ leaderLabels: led }: ModeSyntax, text: string): string {
   if (led === undefined) return text
   return text.replace(/(?<![\w/-])(?:leader|followers?|term)(?![\w-])/g, (word) => {
-    const role = ROLES.find((one) => USUAL_WORDS[one] === word)
+    const role = ROLES.find((candidate) => DEFAULT_LEADER_LABELS[candidate] === word)
     return role === undefined ? word : led[role]
   })
 }

@@ -1,45 +1,48 @@
 /**
- * Finds lab blocks that Markdown does not read as blocks. A lab that skipped one silently could pass although it must fail, so every line that
- * looks like the start of a block is accounted for, whatever the parser made of it.
+ * Finds lab blocks that Markdown does not parse as blocks. A silently skipped block could make a failing lab pass, so every line that looks
+ * like an opening fence is accounted for.
  */
-import { type Block, MAX_DEPTH, readBlocks } from '../../markdown/blocks.ts'
-import { frontLines, splitLines } from '../../markdown/lines.ts'
-import { asSeen } from './plain-line.ts'
+import { MAX_DEPTH, type MarkdownBlock, readBlocks } from '../../markdown/blocks.ts'
+import { findFrontMatter, splitLines } from '../../markdown/lines.ts'
+import { normalizeForComparison } from './plain-line.ts'
 
-export interface LostBlock {
-  /** From 1. */
+export interface SkippedBlock {
+  /** The line number, from 1. */
   readonly line: number
   readonly why: string
-  /** True where Markdown shows the block as an example, which the author may have meant: that gets a note. The others are errors. */
+  /** Whether Markdown renders the block as an example, which may be intended. Such a block gets a note; the others are errors. */
   readonly shown: boolean
 }
 
-/** A well-formed opening fence, behind any markers of quotes and lists. */
+/** Matches a well-formed opening fence, after any quote or list markers. */
 const OPENING = /^[\s>*+\-\d.)]*(?:`{3,}|~{3,})\s*(?:lab|predict)(?:\s[^`]*)?$/i
-/** Too few or wrong fence characters, text before the fence, or a backtick behind it. Counts only above a command, since prose can read so too. */
+/**
+ * Matches a fence with too few or wrong characters, text before it, or a trailing backtick. It counts only above a command, since prose can
+ * match too.
+ */
 const MALFORMED_OPENING = /[`~'´‘’‛′ˋ｀]{2}\s*lab(?:\s[^`~'´‘’‛′ˋ｀]*)?$|^[\s>]*`{3,}\s*lab\s*`+\s*$/i
 const ONE_LINE_BLOCK = /^\s*`{3,}\s*lab\s+>\s.*`\s*$/i
 const COMMAND = /^\s*>\s*\S/
-/** `lab` with a letter missing, added or swapped, or with punctuation as in `{.lab}` and `lab:`. */
+/** Matches `lab` with a letter missing, added or swapped, or with punctuation as in `{.lab}` and `lab:`. */
 const MISSPELT_NAME = /^\W*(?:\w?lab\w?|la|lb|ab|lba|alb|laab)(?![\w-])/i
 
-export function lostBlocks(text: string): readonly LostBlock[] {
+export function findSkippedBlocks(text: string): readonly SkippedBlock[] {
   const all = splitLines(text)
-  const offset = frontLines(all)?.end ?? 0
+  const offset = findFrontMatter(all)?.end ?? 0
   const lines = all.slice(offset)
-  const lost = (blocks: readonly Block[], nested: boolean): readonly LostBlock[] =>
+  const findIn = (blocks: readonly MarkdownBlock[], nested: boolean): readonly SkippedBlock[] =>
     blocks.flatMap((block) => {
-      if (block.kind === 'quote') return lost(block.blocks, true)
-      if (block.kind === 'list') return block.items.flatMap((item) => lost(item.blocks, true))
-      return lostIn(block, lines, nested, offset)
+      if (block.kind === 'quote') return findIn(block.blocks, true)
+      if (block.kind === 'list') return block.items.flatMap((item) => findIn(item.blocks, true))
+      return skippedInLeaf(block, lines, nested, offset)
     })
-  return lost(readBlocks(lines), false).map((one) => ({ ...one, line: one.line + offset }))
+  return findIn(readBlocks(lines), false).map((skipped) => ({ ...skipped, line: skipped.line + offset }))
 }
 
-/** `block` holds no other blocks. The lines in the result count from the end of the front matter, as those of `block` do. */
-function lostIn(block: Block, lines: readonly string[], nested: boolean, offset: number): readonly LostBlock[] {
-  const error = (line: number, why: string): LostBlock => ({ line, why, shown: false })
-  const note = (line: number, why: string): LostBlock => ({ line, why, shown: true })
+/** `block` must be a leaf block. Line numbers in `block` and in the result count from the end of the front matter. */
+function skippedInLeaf(block: MarkdownBlock, lines: readonly string[], nested: boolean, offset: number): readonly SkippedBlock[] {
+  const error = (line: number, why: string): SkippedBlock => ({ line, why, shown: false })
+  const note = (line: number, why: string): SkippedBlock => ({ line, why, shown: true })
   const openings = openingsIn(block, lines)
   const begin = block.line + offset
   switch (block.kind) {
@@ -52,7 +55,7 @@ function lostIn(block: Block, lines: readonly string[], nested: boolean, offset:
     }
     case 'html': {
       const tag = /<(?:!--|[!?]|\w+>?)/.exec(block.text)?.[0] ?? '<'
-      if (tag === '<!--') return lostInComment(block, lines, openings)
+      if (tag === '<!--') return skippedInComment(block, lines, openings)
       if (block.closed && /^<pre/i.test(tag)) return openings.map((line) => note(line, `this block stands in <pre>, so it does not run`))
       return openings.map((line) => error(line, `this block is hidden by the ${tag} of line ${begin}; close that, or put it in backticks`))
     }
@@ -63,29 +66,29 @@ function lostIn(block: Block, lines: readonly string[], nested: boolean, offset:
           : note(line, 'this block is indented by four spaces or a tab, so it is an example and does not run'),
       )
     default:
-      return openings.map((line) => error(line, whyProse(block, lines[line - 1] ?? '')))
+      return openings.map((line) => error(line, explainReadAsProse(block, lines[line - 1] ?? '')))
   }
 }
 
-/** The lines of `block` that look like the start of a lab block. The first line of a fence is its own. */
-function openingsIn(block: Block, lines: readonly string[]): readonly number[] {
+/** Returns the lines of `block` that look like the start of a lab block, excluding a fence's own first line. */
+function openingsIn(block: MarkdownBlock, lines: readonly string[]): readonly number[] {
   const found: number[] = []
   for (let line = block.kind === 'fence' ? block.line + 1 : block.line; line < block.end; line++) {
-    const text = asSeen(lines[line - 1] ?? '')
+    const text = normalizeForComparison(lines[line - 1] ?? '')
     const malformed = MALFORMED_OPENING.test(text) && COMMAND.test(nextText(lines, line))
     if (malformed || OPENING.test(text) || ONE_LINE_BLOCK.test(text)) found.push(line)
   }
   return found
 }
 
-/** The first line behind `line` that is not blank. */
+/** Returns the first non-blank line after `line`. */
 function nextText(lines: readonly string[], line: number): string {
   let at = line
   while (lines[at]?.trim() === '') at++
   return lines[at] ?? ''
 }
 
-function whyProse(block: Block, text: string): string {
+function explainReadAsProse(block: MarkdownBlock, text: string): string {
   if (block.kind === 'paragraph' && block.tooDeep === true)
     return `this block stands in too many lists and quotes; the limit is ${MAX_DEPTH - 1} levels, and a list counts as two`
   return /^[\s>]*(?: {4}|\t)[`~]{3}/.test(text)
@@ -93,25 +96,32 @@ function whyProse(block: Block, text: string): string {
     : 'this is read as text, not as a block; a block begins with ```lab on a line of its own'
 }
 
-type Of<Kind> = Extract<Block, { kind: Kind }>
+type BlockOfKind<Kind> = Extract<MarkdownBlock, { kind: Kind }>
 
-/** A longer fence, or one of the other character, may show a lab. It was left open if it never ends, or if a fence like its own opens inside it. */
-function swallowedBy({ mark, body, closed }: Of<'fence'>, openings: readonly number[]): readonly number[] {
+/**
+ * An outer fence may quote a lab block on purpose. It counts as left open only if it never closes, or if a fence of its own kind opens
+ * inside it.
+ */
+function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: readonly number[]): readonly number[] {
   const reopened = body.some((text) => text.replace(/^ {0,3}/, '').startsWith(mark) && /^\s*(?:`+|~+)[^`~]+$/.test(text.trimEnd()))
   return closed && !reopened ? [] : openings
 }
 
-function wrongName({ info, body }: Of<'fence'>): string | null {
+function wrongName({ info, body }: BlockOfKind<'fence'>): string | null {
   const [word = ''] = info.split(/\s/, 1)
   if (word === 'lab' || word === 'predict') return null
-  const plain = asSeen(word).normalize('NFKC').toLowerCase()
+  const plain = normalizeForComparison(word).normalize('NFKC').toLowerCase()
   if (plain === 'lab' || plain === 'predict') return `a block is called ${plain}, not ${word}`
   return MISSPELT_NAME.test(plain) && COMMAND.test(nextText(body, 0)) ? `a block is called lab, not ${word}` : null
 }
 
-/** A comment is the way to switch a block off. Only one that lacks its own end hides blocks by accident. */
-function lostInComment({ line, end, closed }: Of<'html'>, lines: readonly string[], openings: readonly number[]): readonly LostBlock[] {
-  const error = (why: string): readonly LostBlock[] => [{ line, why, shown: false }]
+/** An HTML comment is the supported way to disable a block, so only a comment that is not closed properly is an error. */
+function skippedInComment(
+  { line, end, closed }: BlockOfKind<'html'>,
+  lines: readonly string[],
+  openings: readonly number[],
+): readonly SkippedBlock[] {
+  const error = (why: string): readonly SkippedBlock[] => [{ line, why, shown: false }]
   if (!closed) return error('this comment is never closed with -->, so the rest of the file is part of it')
   const last = openings.at(-1)
   if (last === undefined) return []

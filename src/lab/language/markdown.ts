@@ -1,10 +1,10 @@
-/** What a lab needs of Markdown: front matter, headings, fences, and prose in between, with line numbers from 1. */
-import { type Block, readBlocks } from '../../markdown/blocks.ts'
-import { frontLines, splitLines } from '../../markdown/lines.ts'
+/** Splits a lab file into front matter, headings, fenced blocks and prose, and lab blocks into steps. Line numbers start at 1. */
+import { type MarkdownBlock, readBlocks } from '../../markdown/blocks.ts'
+import { findFrontMatter, splitLines } from '../../markdown/lines.ts'
 
 export interface Fence {
   readonly kind: 'fence'
-  /** The signs that open it. */
+  /** The backticks or tildes that open the fence. */
   readonly mark: string
   readonly info: string
   readonly line: number
@@ -14,28 +14,31 @@ export interface Fence {
   readonly closed: boolean
 }
 
-export type Piece =
+export type MarkdownPiece =
   | { readonly kind: 'front'; readonly text: string; readonly line: number; readonly closed: boolean }
   | { readonly kind: 'heading'; readonly level: number; readonly text: string; readonly line: number }
   | { readonly kind: 'prose'; readonly text: string; readonly line: number }
   | Fence
 
-export function readMarkdown(text: string): Piece[] {
+export function readMarkdown(text: string): MarkdownPiece[] {
   const lines = splitLines(text)
-  const front = frontLines(lines)
+  const front = findFrontMatter(lines)
   const begin = front?.end ?? 0
-  const pieces = new Pieces(lines, begin)
+  const pieces = new PieceCollector(lines, begin)
   pieces.take(readBlocks(lines.slice(begin)), false)
-  const first: Piece[] = front === null ? [] : [{ kind: 'front', text: front.lines.join('\n'), line: front.line, closed: front.closed }]
+  const first: MarkdownPiece[] =
+    front === null ? [] : [{ kind: 'front', text: front.lines.join('\n'), line: front.line, closed: front.closed }]
   return [...first, ...pieces.done()]
 }
 
-export function isLabFence(piece: Piece): piece is Fence {
+export function isLabFence(piece: MarkdownPiece): piece is Fence {
   return piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info)
 }
 
-/** The first command or answer with letters beyond ASCII, or null: anywhere else a wrong letter changes nothing that runs. */
-export function uncertainLine(text: string): number | null {
+/**
+ * Returns the first command or answer line with non-ASCII characters, or null. Elsewhere a wrongly decoded character cannot affect the run.
+ */
+export function firstNonAsciiCommandLine(text: string): number | null {
   for (const piece of readMarkdown(text)) {
     if (!isLabFence(piece)) continue
     const at = piece.body.findIndex((line) => /[^\x00-\x7f]/.test(line) && !/^\s*>\s*#/.test(line))
@@ -44,12 +47,12 @@ export function uncertainLine(text: string): number | null {
   return null
 }
 
-/** Blocks in the order of the text; what stands between headings and fences is prose, as it was written. */
-class Pieces {
+/** Collects pieces in text order. Everything between headings and fences is kept verbatim as prose. */
+class PieceCollector {
   readonly #lines: readonly string[]
   readonly #offset: number
-  readonly #pieces: Piece[] = []
-  /** The first line that is in no piece yet, from 0. */
+  readonly #pieces: MarkdownPiece[] = []
+  /** Index of the first line that belongs to no piece yet. */
   #at: number
 
   constructor(lines: readonly string[], offset: number) {
@@ -58,27 +61,27 @@ class Pieces {
     this.#at = offset
   }
 
-  /** `inside` a quote or a list only the blocks of a lab are pieces: other code and headings belong to the prose there. */
-  take(blocks: readonly Block[], inside: boolean): void {
+  /** `inside` a quote or list, only lab and predict blocks become pieces; other code and headings stay part of the prose. */
+  take(blocks: readonly MarkdownBlock[], inside: boolean): void {
     for (const block of blocks) {
       const line = block.line + this.#offset
       if (block.kind === 'quote') this.take(block.blocks, true)
       else if (block.kind === 'list') for (const item of block.items) this.take(item.blocks, true)
       else if (block.kind === 'heading' && !inside)
         this.#add(line, block.end, { kind: 'heading', level: block.level, text: block.text, line })
-      else if (block.kind === 'fence' && (!inside || meansLab(block.info))) {
+      else if (block.kind === 'fence' && (!inside || isLabOrPredict(block.info))) {
         const { kind, mark, info, body, closed } = block
         this.#add(line, block.end, { kind, mark, info, line, body, bodyLine: line + 1, closed })
       }
     }
   }
 
-  done(): readonly Piece[] {
+  done(): readonly MarkdownPiece[] {
     this.#prose(this.#lines.length)
     return this.#pieces
   }
 
-  #add(line: number, end: number, piece: Piece): void {
+  #add(line: number, end: number, piece: MarkdownPiece): void {
     this.#prose(line - 1)
     this.#pieces.push(piece)
     this.#at = end + this.#offset - 1
@@ -91,44 +94,44 @@ class Pieces {
   }
 }
 
-/** A slip of the hand, `Lab`, is told by who reads the block. */
-function meansLab(info: string): boolean {
+/** Matches case-insensitively, so that a typo such as `Lab` is reported later instead of ignored. */
+function isLabOrPredict(info: string): boolean {
   return /^(?:lab|predict)(?:\s|$)/i.test(info)
 }
 
-/** Null for a line that opens no fence. */
-function opening(line: string): Pick<Fence, 'mark' | 'info'> | null {
+/** Returns null if the line does not open a fence. */
+function parseOpeningFence(line: string): Pick<Fence, 'mark' | 'info'> | null {
   const [, mark = '', info = ''] = /^ {0,3}(`{3,}|~{3,})\s*([^`]*)$/.exec(line) ?? []
   return mark === '' ? null : { mark, info: info.trim() }
 }
 
-/** The lines where a block begins that this one swallowed, since nobody closed it. A longer fence shows a lab, and means to. */
-export function blocksInside({ mark, body, bodyLine }: Fence): readonly number[] {
+/** Returns the opening lines of lab blocks that this unclosed fence swallowed. A longer outer fence quotes them on purpose. */
+export function swallowedBlockLines({ mark, body, bodyLine }: Fence): readonly number[] {
   return body.flatMap((text, at) => {
-    const inner = opening(text)
-    if (inner === null || !meansLab(inner.info)) return []
+    const inner = parseOpeningFence(text)
+    if (inner === null || !isLabOrPredict(inner.info)) return []
     return inner.mark[0] === mark[0] && inner.mark.length >= mark.length ? [bodyLine + at] : []
   })
 }
 
-/** A command line of a lab block with the answer lines below it, before any grammar. */
+/** An unparsed command line of a lab block, with the expected answer lines below it. */
 export interface RawStep {
   readonly line: number
-  /** Without the `> `. */
+  /** The command text, without the `> ` prefix. */
   readonly source: string
-  /** So many characters of the block's line stand before it. */
+  /** Length of the prefix before `source`, for error columns. */
   readonly before: number
   readonly expected: readonly { readonly line: number; readonly text: string }[]
 }
 
 export interface RawSteps {
   readonly steps: readonly RawStep[]
-  /** Lines that are neither a command nor below one. */
+  /** Lines that are neither a command nor an expected answer. */
   readonly stray: readonly { readonly line: number; readonly text: string }[]
 }
 
-/** The sign before a command, which may stand further in. No answer line begins so: `asPattern` writes a star for it. */
-const COMMAND = /^\s*>(?:\s|$)/
+/** Matches the possibly indented `>` before a command. No expected answer starts with it, because `asPattern` writes `*` instead. */
+const COMMAND_PREFIX = /^\s*>(?:\s|$)/
 
 export function readSteps(fence: Fence): RawSteps {
   const steps: { line: number; source: string; before: number; expected: { line: number; text: string }[] }[] = []
@@ -138,7 +141,7 @@ export function readSteps(fence: Fence): RawSteps {
     const text = raw.trimEnd()
     if (text === '') continue
     const step = steps.at(-1)
-    const command = COMMAND.exec(text)
+    const command = COMMAND_PREFIX.exec(text)
     if (command !== null) steps.push({ line, source: text.slice(command[0].length), before: command[0].length, expected: [] })
     else if (step === undefined || text.trimStart().startsWith('>')) stray.push({ line, text })
     else step.expected.push({ line, text })

@@ -1,16 +1,17 @@
+/** Matches answers against the expected lines of a lab file, and rewrites those lines for `run --update`. */
 import { escapeControls } from '../../machine/control-characters.ts'
-import { inEarlierWords } from './earlier-words.ts'
+import { legacyWordingsOf } from './earlier-words.ts'
 import { type Fence, readMarkdown, readSteps } from './markdown.ts'
-import { asSeen } from './plain-line.ts'
+import { normalizeForComparison } from './plain-line.ts'
 
-export type Match = { readonly ok: true } | { readonly ok: false; readonly expected: string; readonly actual: string }
+export type AnswerMatch = { readonly ok: true } | { readonly ok: false; readonly expected: string; readonly actual: string }
 
 /**
- * Does the answer read as expected, line by line? In a line `*` matches anything and `\*` a star, ` OR ` parts alternatives; a
- * line that is only `*` matches one line or more. Texts that look the same are the same. Without expected lines everything matches: whether the answer had to be ok
- * is the caller's to say.
+ * Matches an answer line by line, after Unicode normalization. In a pattern, `*` matches any text, `\*` is a literal star, and ` OR `
+ * separates alternatives; a lone `*` matches one or more lines. With no expected lines everything matches, and the caller checks the
+ * status.
  */
-export function matchAnswer(expected: readonly string[], actual: readonly string[]): Match {
+export function matchAnswer(expected: readonly string[], actual: readonly string[]): AnswerMatch {
   if (expected.length === 0 || matchFrom(expected, 0, actual, 0)) return { ok: true }
   const at = expected.findIndex((pattern, i) => pattern === '*' || !lineMatches(pattern, actual[i] ?? ''))
   const line = at < 0 || expected[at] === '*' ? Math.min(expected.length, actual.length) : at
@@ -28,15 +29,15 @@ function matchFrom(expected: readonly string[], e: number, actual: readonly stri
 }
 
 function lineMatches(pattern: string, actual: string): boolean {
-  const seen = asSeen(actual).trim()
-  // An author may copy the answer as it was shown, with its escapes.
-  const readings = [seen, asSeen(escapeControls(actual)).trim(), ...inEarlierWords(seen)]
-  return asSeen(pattern)
+  const normalized = normalizeForComparison(actual).trim()
+  // An author may paste the answer as it was displayed, with control characters escaped.
+  const variants = [normalized, normalizeForComparison(escapeControls(actual)).trim(), ...legacyWordingsOf(normalized)]
+  return normalizeForComparison(pattern)
     .split(' OR ')
-    .some((one) => readings.some((text) => globMatches(one.trim(), text)))
+    .some((item) => variants.some((text) => globMatches(item.trim(), text)))
 }
 
-/** Greedy with one point of return, so that no pattern takes more than pattern times text steps. */
+/** Glob matching with a single backtrack point, so the cost is at most pattern length times text length. */
 function globMatches(pattern: string, text: string): boolean {
   const parts = [...pattern.matchAll(/\\\*|[\s\S]/g)].map(([part]) => (part === '*' ? null : part === '\\*' ? '*' : part))
   let p = 0
@@ -61,24 +62,24 @@ function globMatches(pattern: string, text: string): boolean {
   return p === parts.length
 }
 
-/** An answer line as a pattern that matches it; `*` for one that would not read back as an answer inside a lab block. */
+/** Escapes an answer line as a pattern. Returns `*` for a line that a lab block would not read back as an answer. */
 export function asPattern(line: string): string {
   if (line.trim() === '' || /^\s*(?:>|`{3}|~{3})/.test(line)) return '*'
   return escapeControls(line).replaceAll('*', '\\*').replaceAll(' OR ', '*OR*')
 }
 
-export interface GivenAnswer {
+export interface RecordedAnswer {
   /** The line of the command in the file. */
   readonly line: number
   readonly answer: readonly string[]
 }
 
 /**
- * The lab's text with the answer lines of these commands rewritten, and nothing else touched. Lines that already match stay, and
- * so does a command without lines whose answer was ok or a value. A command that was answered in several modes or rounds has all its answers.
+ * Returns the lab's text with the expected lines of these commands rewritten. Lines that already match stay, and a successful command
+ * without expected lines gets none. Answers from several modes or rounds become alternatives.
  */
-export function updateAnswers(text: string, answers: readonly GivenAnswer[]): string {
-  /** With their ends: each line keeps its own. */
+export function updateAnswers(text: string, answers: readonly RecordedAnswer[]): string {
+  /** Each line keeps its own line ending. */
   const lines = text.match(/[^\r\n]*(?:\r\n|\n|\r)|[^\r\n]+$/g) ?? []
   const fences = readMarkdown(text).filter((piece): piece is Fence => piece.kind === 'fence' && /^lab(\s|$)/.test(piece.info))
   const steps = fences.flatMap((fence) =>
@@ -86,10 +87,10 @@ export function updateAnswers(text: string, answers: readonly GivenAnswer[]): st
   )
   for (const step of steps.sort((a, b) => b.line - a.line)) {
     const given = answers.filter(({ line }) => line === step.line).map(({ answer }) => answer)
-    const wanted = step.expected.map((one) => one.text)
-    if (given.every((answer) => (wanted.length === 0 ? !isRefusal(answer) : matchAnswer(wanted, answer).ok))) continue
+    const wanted = step.expected.map((item) => item.text)
+    if (given.every((answer) => (wanted.length === 0 ? !isNotOk(answer) : matchAnswer(wanted, answer).ok))) continue
     const [, command = '', end = ''] = /^([^\r\n]*)([\r\n]*)$/.exec(lines[step.line - 1] ?? '') ?? []
-    // What quotes and lists have before each of their lines.
+    // The prefix that enclosing quotes and lists put before each line.
     const margin = command.endsWith(step.written)
       ? command.slice(0, command.length - step.written.length)
       : (/^\s*/.exec(command)?.[0] ?? '')
@@ -99,7 +100,7 @@ export function updateAnswers(text: string, answers: readonly GivenAnswer[]): st
   return lines.join('')
 }
 
-/** Line by line what any of the answers had there; answers of different lengths have no lines in common. */
+/** Merges answers line by line into `OR` patterns. Answers of different lengths collapse to `*`. */
 function asPatterns(answers: readonly (readonly string[])[]): string[] {
   const [first = []] = answers
   if (answers.some(({ length }) => length !== first.length)) return ['*']
@@ -109,6 +110,6 @@ function asPatterns(answers: readonly (readonly string[])[]): string[] {
   })
 }
 
-function isRefusal(answer: readonly string[]): boolean {
+function isNotOk(answer: readonly string[]): boolean {
   return /^(?:fail|unknown|refused)\b/.test(answer[0] ?? '')
 }

@@ -1,7 +1,8 @@
+/** Finds "Did you mean …?" suggestions by edit distance and from a table of synonyms. */
 import levenshtein from 'fastest-levenshtein'
 
-/** What people type out of habit, and what it is called here. */
-export const HABITS: Readonly<Record<string, string>> = {
+/** Command names that users know from other tools, each with its equivalent here. */
+export const COMMAND_SYNONYMS: Readonly<Record<string, string>> = {
   crash: 'kill',
   pause: 'sleep',
   freeze: 'sleep',
@@ -26,19 +27,21 @@ export const HABITS: Readonly<Record<string, string>> = {
   exit: 'quit',
 }
 
-/** Typed words longer than this are no typing slips; measuring them would only cost time. */
-const LONGEST = 40
+/** A longer word is not treated as a typo, which also bounds the cost of the edit distance. */
+const MAX_WORD_LENGTH = 40
 
-/** The candidate that a person most likely meant, or undefined if none is near: at most a third of the letters may differ. */
-export function nearest(word: string, candidates: readonly string[]): string | undefined {
-  if (word === '' || word.length > LONGEST) return undefined
+/** Returns the closest candidate, or undefined if none is close: at most a third of the letters may differ. */
+export function nearestWord(word: string, candidates: readonly string[]): string | undefined {
+  if (word === '' || word.length > MAX_WORD_LENGTH) return undefined
   const lower = word.toLowerCase()
   const allowed = Math.max(1, Math.floor(lower.length / 3))
   let best: string | undefined
   let bestDistance = allowed + 1
   for (const candidate of candidates) {
-    // A word left unfinished (node, nodes) is nearer than another word with one letter changed (node, mode).
-    const distance = isSwap(lower, candidate) ? 1 : levenshtein.distance(lower, candidate) - (candidate.startsWith(lower) ? 0.5 : 0)
+    // Prefer a prefix match (node, nodes) over a substitution (node, mode).
+    const distance = isTransposition(lower, candidate)
+      ? 1
+      : levenshtein.distance(lower, candidate) - (candidate.startsWith(lower) ? 0.5 : 0)
     if (distance < bestDistance) {
       best = candidate
       bestDistance = distance
@@ -48,14 +51,14 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   return candidates.find((candidate) => candidate.startsWith(lower))
 }
 
-/** Two neighbouring letters changed places: the slip fingers make most. */
-function isSwap(a: string, b: string): boolean {
+/** Whether two adjacent letters are swapped, the most common typo. */
+function isTransposition(a: string, b: string): boolean {
   if (a.length !== b.length) return false
   const at = [...a].findIndex((letter, i) => letter !== b.charAt(i))
   return at >= 0 && a.charAt(at) === b.charAt(at + 1) && a.charAt(at + 1) === b.charAt(at) && a.slice(at + 2) === b.slice(at + 2)
 }
 
-/** As `nearest`, but a habit from another tool comes first. */
+/** Like `nearestWord`, but checks the command synonyms first. */
 export function nearestCommand(word: string, commands: readonly string[]): string | undefined {
-  return Object.hasOwn(HABITS, word.toLowerCase()) ? HABITS[word.toLowerCase()] : nearest(word, commands)
+  return Object.hasOwn(COMMAND_SYNONYMS, word.toLowerCase()) ? COMMAND_SYNONYMS[word.toLowerCase()] : nearestWord(word, commands)
 }

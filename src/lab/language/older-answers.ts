@@ -1,14 +1,14 @@
-/** How commands used to answer: a lab that compares those words still passes. */
-import { type Match, matchAnswer } from './match.ts'
+/** Matches answers against the output formats of earlier versions, so that existing lab files still pass. */
+import { type AnswerMatch, matchAnswer } from './match.ts'
 
-/** More checks than these at once no mode has; their orders are tried one by one. */
-const MOST_CHECKS = 4
+/** No mode runs more checks at once. The limit matters because every permutation is tried. */
+const MAX_CHECKS = 4
 const STATUS = /^(?:(?:fail|unknown) check: )?/
 
-/** As `matchAnswer`, and the answer may also read as an older version would have given it. */
-export function matchToday(expected: readonly string[], actual: readonly string[]): Match {
+/** Like `matchAnswer`, but also accepts a match with the answer as an earlier version printed it. */
+export function matchWithLegacyForms(expected: readonly string[], actual: readonly string[]): AnswerMatch {
   const match = matchAnswer(expected, actual)
-  return match.ok || ![actual.map(inOlderWords), ...olderReadings(actual)].some((lines) => matchAnswer(expected, lines).ok)
+  return match.ok || ![actual.map(toLegacyLine), ...legacyCheckOutputs(actual)].some((lines) => matchAnswer(expected, lines).ok)
     ? match
     : { ok: true }
 }
@@ -22,29 +22,29 @@ const REWORDED: readonly (readonly [today: RegExp, before: string])[] = [
   [/: it cannot reach a majority$/, ': no majority answers'],
 ]
 
-function inOlderWords(line: string): string {
+function toLegacyLine(line: string): string {
   return REWORDED.reduce((text, [today, before]) => text.replace(today, before), line)
 }
 
-/** The checks stood in the order of the mode, whatever they said, and the checker's own reads had another name. */
-function olderReadings(lines: readonly string[]): readonly (readonly string[])[] {
+/** Earlier versions of `check` listed verdicts in the mode's order, not worst first, and called the final reads "closing reads". */
+function legacyCheckOutputs(lines: readonly string[]): readonly (readonly string[])[] {
   const [first = '', ...more] = lines
   const status = STATUS.exec(first)?.[0] ?? ''
   const sections: string[][] = []
   for (const line of [first.slice(status.length), ...more]) {
     if (/^[\w-]+: (?:valid|invalid|unknown)$/.test(line)) sections.push([line])
     else if (sections.length === 0) return []
-    else sections.at(-1)?.push(olderWords(line))
+    else sections.at(-1)?.push(toLegacyCheckLine(line))
   }
-  if (sections.length > MOST_CHECKS) return []
-  return orders(sections).map((order) => order.flat().map((line, at) => (at === 0 ? status + line : line)))
+  if (sections.length > MAX_CHECKS) return []
+  return permutations(sections).map((order) => order.flat().map((line, at) => (at === 0 ? status + line : line)))
 }
 
-function olderWords(line: string): string {
+function toLegacyCheckLine(line: string): string {
   return line.replace(/, and (\d+) last (reads?) by the checker\)$/, ' and $1 closing $2)')
 }
 
-function orders<T>(items: readonly T[]): readonly (readonly T[])[] {
+function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
   if (items.length < 2) return [items]
-  return items.flatMap((item, at) => orders(items.toSpliced(at, 1)).map((rest) => [item, ...rest]))
+  return items.flatMap((item, at) => permutations(items.toSpliced(at, 1)).map((rest) => [item, ...rest]))
 }

@@ -1,23 +1,24 @@
+/** The entry point of the parser: turns a line into a `ParsedCommand`. */
 import type { ArgValue, CommandBody, ParsedCommand } from './ast.ts'
-import type { CoreCommand, Inner } from './command.ts'
-import { belongsElsewhere, type LanguageContext, modesOf } from './context.ts'
-import { brief, Cursor } from './cursor.ts'
-import { attempt, type Problem, problemWords, reject, rejectLater, rejectWord } from './errors.ts'
+import type { CoreCommand, NestedParser } from './command.ts'
+import { type LanguageContext, modesOf, otherModeHint } from './context.ts'
+import { ArgumentCursor, abbreviate } from './cursor.ts'
+import { describeProblemWithoutColumn, type ParseProblem, reject, rejectDefinitely, rejectUnavailable, tryParse } from './errors.ts'
 import { nearestCommand } from './nearest.ts'
-import { plainLine } from './plain-line.ts'
-import { plainWords } from './plain-words.ts'
+import { normalizeLine } from './plain-line.ts'
+import { normalizeKeywords } from './plain-words.ts'
 import { allSettings } from './settings.ts'
 import type { ArgSpec, CommandSpec } from './spec.ts'
 import { commandsOf, coreCommandsOf, hasCommand, isOperation } from './table.ts'
-import { commandText, type Line, quoteIfNeeded, type Token, tokenize } from './tokens.ts'
-import { JUDGING } from './which-command.ts'
+import { commandText, quoteIfNeeded, type Token, type TokenizedLine, tokenize } from './tokens.ts'
+import { VERDICT_COMMANDS } from './which-command.ts'
 
-export type ParseResult = { readonly ok: true; readonly command: ParsedCommand } | { readonly ok: false; readonly error: Problem }
+export type ParseResult = { readonly ok: true; readonly command: ParsedCommand } | { readonly ok: false; readonly error: ParseProblem }
 
-/** One line, one command. Never throws; an empty line or a comment is the command `nothing`. */
+/** Parses one command. Never throws; an empty line or a comment gives the command `nothing`. */
 export function parseLine(source: string, context: LanguageContext): ParseResult {
-  const { text, columnOf } = plainWords(plainLine(source), (name) => commandsOf(context.mode).find((spec) => spec.name === name))
-  const result = attempt(() => {
+  const { text, columnOf } = normalizeKeywords(normalizeLine(source), (name) => commandsOf(context.mode).find((spec) => spec.name === name))
+  const result = tryParse(() => {
     const line = tokenize(text)
     return parseTokens(line, line.tokens, context, [])
   })
@@ -25,78 +26,80 @@ export function parseLine(source: string, context: LanguageContext): ParseResult
   return { ok: false, error: { ...result.error, column: columnOf(result.error.column) } }
 }
 
-/** What is wrong with the words before the one at the cursor, whatever may still follow; null: nothing that is certain yet. */
-export function wrongSoFar(source: string, cursor: number, context: LanguageContext): string | null {
+/** Returns an error in the words before the cursor that no further typing can fix, or null. */
+export function errorInPartialLine(source: string, cursor: number, context: LanguageContext): string | null {
   const finished = source.slice(0, cursor).replace(/\S+$/, '')
   const result = parseLine(finished, context)
-  return !result.ok && result.error.never === true ? problemWords(result.error) : null
+  return !result.ok && result.error.never === true ? describeProblemWithoutColumn(result.error) : null
 }
 
-/** Commands that hold others, from the outside in; bounds how deep they may stand. */
-type Outer = readonly string[]
+/** Names of the enclosing commands, outermost first. Used to limit nesting. */
+type EnclosingCommands = readonly string[]
 
-function parseTokens(line: Line, tokens: readonly Token[], context: LanguageContext, outer: Outer): ParsedCommand {
+function parseTokens(line: TokenizedLine, tokens: readonly Token[], context: LanguageContext, outer: EnclosingCommands): ParsedCommand {
   const [first, ...rest] = tokens
   if (first === undefined) {
     if (line.background) reject('& is missing its command', line.source.indexOf('&') + 1)
     return { name: 'nothing', text: '', background: false }
   }
-  const name = commandWord(first, line, context)
-  const core = coreCommandsOf(context.mode).find((one) => one.name === name)
-  const spec = core ?? commandsOf(context.mode).find((one) => one.name === name)
+  const name = readCommandName(first, line, context)
+  const core = coreCommandsOf(context.mode).find((candidate) => candidate.name === name)
+  const spec = core ?? commandsOf(context.mode).find((candidate) => candidate.name === name)
   if (spec === undefined) unknownCommand(name, first.start + 1, context)
-  fits(name, first.start + 1, outer)
-  const body = core === undefined ? modeCommand(spec, line, rest, context) : coreCommand(core, line, first, rest, context, outer)
+  checkNesting(name, first.start + 1, outer)
+  const body = core === undefined ? parseModeCommand(spec, line, rest, context) : parseCoreCommand(core, line, first, rest, context, outer)
   return { ...body, text: commandText(line.source, tokens), background: line.background }
 }
 
-function commandWord(token: Token, line: Line, context: LanguageContext): string {
+function readCommandName(token: Token, line: TokenizedLine, context: LanguageContext): string {
   if (token.kind === 'word') return token.text
   const text = line.source.slice(token.start, token.end)
   const column = token.start + 1
   if (token.kind === 'option') {
     const isSetting = allSettings(context.mode).some(({ name }) => name === token.name)
-    const near = isSetting ? `set ${token.name}=${brief(token.value)}` : `put ${brief(token.name)} ${quoteIfNeeded(brief(token.value))}`
-    reject(`a line begins with a command, not with ${brief(text)}`, column, near)
+    const near = isSetting
+      ? `set ${token.name}=${abbreviate(token.value)}`
+      : `put ${abbreviate(token.name)} ${quoteIfNeeded(abbreviate(token.value))}`
+    reject(`a line begins with a command, not with ${abbreviate(text)}`, column, near)
   }
-  reject(`a line begins with a command, not with ${brief(text)}`, column)
+  reject(`a line begins with a command, not with ${abbreviate(text)}`, column)
 }
 
 function unknownCommand(name: string, column: number, context: LanguageContext): never {
   const { mode } = context
   const instead = isOperation(name) ? `clients of ${mode.name} know ${mode.operations.join(' ')}` : undefined
-  const elsewhere = belongsElsewhere(context, name, (other) => hasCommand(other, name), instead)
-  if (elsewhere !== undefined) rejectLater(elsewhere, column)
+  const elsewhere = otherModeHint(context, name, (other) => hasCommand(other, name), instead)
+  if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
   if (isOperation(name)) reject(`${name} is no command of ${mode.name}`, column)
   const names = commandsOf(context.mode).map((spec) => spec.name)
-  rejectWord(`unknown command ${brief(name)}`, column, nearestCommand(name, names))
+  rejectDefinitely(`unknown command ${abbreviate(name)}`, column, nearestCommand(name, names))
 }
 
 const NEVER_INSIDE = ['at', 'quit']
-/** What a script waits for: `at` can run it, since the script waits for that too. */
+/** Commands that the script must wait for. Only `at` may nest them, because it blocks too. */
 const ONLY_INSIDE_AT = ['wait', 'await', 'let', 'run', 'save']
 
-function fits(name: string, column: number, outer: Outer): void {
+function checkNesting(name: string, column: number, outer: EnclosingCommands): void {
   const inside = outer.at(-1)
   if (inside === undefined) return
   const timers = ['at', 'after', 'every']
   if (NEVER_INSIDE.includes(name) || (inside !== 'at' && ONLY_INSIDE_AT.includes(name))) reject(`${inside} cannot run ${name}`, column)
-  if ((inside === 'after' || inside === 'every') && JUDGING.includes(name))
+  if ((inside === 'after' || inside === 'every') && VERDICT_COMMANDS.includes(name))
     reject(`${inside} cannot run ${name}, since nobody waits for the verdict; always, at, or & behind the line can`, column)
   if (timers.includes(name) && (inside !== 'at' || outer.length > 1)) reject(`${inside} cannot run ${name}`, column)
 }
 
-function coreCommand(
+function parseCoreCommand(
   core: CoreCommand,
-  line: Line,
+  line: TokenizedLine,
   first: Token,
   rest: readonly Token[],
   context: LanguageContext,
-  outer: Outer,
+  outer: EnclosingCommands,
 ): CommandBody {
   const own = core.reads === 'raw' || core.reads === 'wraps' ? [] : rest
-  const cursor = new Cursor(line, own, core, context, core.reads === 'free')
-  const inner: Inner = {
+  const cursor = new ArgumentCursor(line, own, core, context, core.reads === 'free')
+  const inner: NestedParser = {
     start: first.end,
     end: rest.at(-1)?.end ?? first.end,
     tokens: rest,
@@ -108,9 +111,9 @@ function coreCommand(
   return body
 }
 
-/** A mode's command, read by nothing but its data. */
-function modeCommand(spec: CommandSpec, line: Line, rest: readonly Token[], context: LanguageContext): CommandBody {
-  const cursor = new Cursor(line, rest, spec, context, false)
+/** Parses a mode's command from its declarative spec. */
+function parseModeCommand(spec: CommandSpec, line: TokenizedLine, rest: readonly Token[], context: LanguageContext): CommandBody {
+  const cursor = new ArgumentCursor(line, rest, spec, context, false)
   const args: Record<string, ArgValue> = {}
   for (const [i, arg] of spec.args.entries()) {
     if (arg.optional === true && cursor.atEnd) break
@@ -120,8 +123,8 @@ function modeCommand(spec: CommandSpec, line: Line, rest: readonly Token[], cont
   return { name: 'mode-command', word: spec.name, args, options: cursor.options() }
 }
 
-/** A set takes all words that are left, but one word where more arguments follow: `merkle n1 n2`. */
-function readArgument(arg: ArgSpec, cursor: Cursor, last: boolean): ArgValue {
+/** A node set takes all remaining words if it is the last argument, otherwise one word: `merkle n1 n2`. */
+function readArgument(arg: ArgSpec, cursor: ArgumentCursor, last: boolean): ArgValue {
   const chosen = arg.choices?.find((word) => cursor.takeWord(word))
   if (chosen !== undefined) return chosen
   switch (arg.kind) {

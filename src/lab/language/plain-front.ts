@@ -1,37 +1,37 @@
 /**
- * Front matter as people write it, in the YAML that they mean. Only where one reading is possible; the lines stay where they are. A title is a
- * text, whatever signs are in it.
+ * Repairs common, unambiguous mistakes in front matter so that it parses as YAML. Line numbers are preserved, and a title may contain any
+ * character.
  */
-import { asSeen, plainSigns } from './plain-line.ts'
+import { normalizeForComparison, toAsciiPunctuation } from './plain-line.ts'
 
-const TEXTS = ['title']
+const FREE_TEXT_KEYS = ['title']
 
-export function plainFront(text: string): string {
-  /** Lines further in belong to the key above them if it has no value of its own. */
-  let goesOn = false
+export function normalizeFrontMatter(text: string): string {
+  /** Whether indented lines continue the key above, which is so if that key has no value on its own line. */
+  let inNestedValue = false
   return text
     .split('\n')
     .map((line) => {
-      const seen = asSeen(line).replaceAll('\t', ' ')
-      const [, indent = '', word = '', given = ''] = /^(\s*)([\p{L}\w][\p{L}\w-]*)\s*[:：](.*)$/u.exec(seen) ?? []
-      if (word === '' || (goesOn && indent !== '')) return seen
+      const normalized = normalizeForComparison(line).replaceAll('\t', ' ')
+      const [, indent = '', word = '', given = ''] = /^(\s*)([\p{L}\w][\p{L}\w-]*)\s*[:：](.*)$/u.exec(normalized) ?? []
+      if (word === '' || (inNestedValue && indent !== '')) return normalized
       const value = given.trim()
-      goesOn = /^(?:[|>][+-]?\d?)?\s*(?:#.*)?$/.test(value)
-      const key = plainSigns(word).toLowerCase()
-      return goesOn ? `${key}: ${value}` : `${key}: ${TEXTS.includes(key) ? textOf(value) : settingOf(value)}`
+      inNestedValue = /^(?:[|>][+-]?\d?)?\s*(?:#.*)?$/.test(value)
+      const key = toAsciiPunctuation(word).toLowerCase()
+      return inNestedValue ? `${key}: ${value}` : `${key}: ${FREE_TEXT_KEYS.includes(key) ? quoteFreeText(value) : normalizeSetting(value)}`
     })
     .join('\n')
 }
 
-/** As YAML would read it if it were in quotes; a remark behind it begins with `# `. */
-function textOf(written: string): string {
+/** Quotes a value so that YAML reads it as a string. A trailing `# comment` is dropped. */
+function quoteFreeText(written: string): string {
   const quoted = /^(?:"(?:\\.|[^"\\])*"|'(?:''|[^'])*'|\[.*\]|\{.*\})\s*(?:#.*)?$/
   if (quoted.test(written)) return written
   const value = written.replace(/\s+#\s.*$/, '')
   return JSON.stringify(/^[“„”«»](.+)[”“»«]$/.exec(value)?.[1] ?? value)
 }
 
-function settingOf(value: string): string {
-  const plain = plainSigns(value).replace(/[“”„‟«»]/g, '"')
+function normalizeSetting(value: string): string {
+  const plain = toAsciiPunctuation(value).replace(/[“”„‟«»]/g, '"')
   return plain.startsWith('{') ? plain.replace(/([{,]\s*[\w-]+)\s*:(?=\S)/g, '$1: ') : plain
 }

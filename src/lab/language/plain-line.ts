@@ -1,22 +1,24 @@
 /**
- * What people type and paste, in the signs that the grammar knows. Telephones, word processors and web pages put other blanks, quotes and signs
- * into a line than a keyboard does, and some that nobody sees. What stands in quotes keeps every character.
+ * Normalizes pasted command lines. Phones, word processors and web pages insert typographic quotes, unusual spaces and invisible
+ * characters. Text inside quotes is preserved.
  */
 
-export interface PlainLine {
+export interface NormalizedLine {
   readonly text: string
-  /** From a column of `text` to that of the line as it was typed; both from 1. */
+  /** Maps a column of `text` to the column in the original line; both start at 1. */
   columnOf(column: number): number
 }
 
-/** Every blank of Unicode that is not ASCII. */
+/** Matches every non-ASCII Unicode space. */
 const BLANK = /[\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/
-/** Takes no room on a screen: a byte-order mark, soft hyphens, places to break a line, marks of the writing direction. */
-const UNSEEN = /[\u00ad\u061c\u180e\u200b\u200e\u200f\u202a-\u202e\u2060-\u2064\u2066-\u2069\ufeff]/
-/** Joins the letters of some scripts and the parts of some pictures; beside ASCII it says nothing. */
+/** Matches invisible characters: byte-order mark, soft hyphen, line-break hints and direction marks. */
+const INVISIBLE = /[\u00ad\u061c\u180e\u200b\u200e\u200f\u202a-\u202e\u2060-\u2064\u2066-\u2069\ufeff]/
+/** Zero-width joiners are meaningful in some scripts and in emoji, but not next to ASCII. */
 const JOINER = /[\u200c\u200d]/
-/** The opening quotes, each with those that close it: English “x”, German „x“, Swedish ”x”, French «x», Danish »x«, Finnish »x», full width. */
-const CLOSING: Readonly<Record<string, string>> = {
+/**
+ * Each opening quote with its closing quotes: English “x”, German „x“, Swedish ”x”, French «x», Danish »x«, Finnish »x», and full width.
+ */
+const CLOSING_QUOTES: Readonly<Record<string, string>> = {
   '“': '”',
   '„': '“”',
   '‟': '”',
@@ -25,70 +27,69 @@ const CLOSING: Readonly<Record<string, string>> = {
   '»': '«»',
   '＂': '＂',
 }
-/** Behind these a quoted text may begin. */
+/** Characters after which a quoted string may begin. */
 const BEFORE_QUOTE = /[\s(,=<>|]/
-/** The sign that the screen, a lab file or a shell has before a command. No command begins so. */
+/** Matches a prompt character pasted from the TUI, a lab file or a shell. No command starts with one. */
 const PROMPT = /^\s*(?:❯|[>$](?=\s))/
 
-export function plainLine(source: string): PlainLine {
+export function normalizeLine(source: string): NormalizedLine {
   if (/^[\t\x20-\x7e]*$/.test(source) && !PROMPT.test(source)) return { text: source, columnOf: (column) => column }
-  return new Writer(source).written()
+  return new LineNormalizer(source).normalize()
 }
 
-/** The whole word in signs that every keyboard has: `ｋｉｌｌ`, `–250ms`, `n1→n2`. Only for what is no text of a person's own. */
-export function plainSigns(word: string): string {
+/** Converts full-width characters, dashes and arrows to ASCII: `ｋｉｌｌ`, `–250ms`, `n1→n2`. Do not apply it to keys or values. */
+export function toAsciiPunctuation(word: string): string {
   return word
-    .replace(/[！-～]/g, (sign) => String.fromCharCode(sign.charCodeAt(0) - 0xfee0))
+    .replace(/[！-～]/g, (symbol) => String.fromCharCode(symbol.charCodeAt(0) - 0xfee0))
     .replace(/[‐-―−]/g, '-')
     .replace(/[→⟶]/g, '->')
 }
 
-const UNSEEN_ALL = new RegExp(UNSEEN, 'g')
+const INVISIBLE_ALL = new RegExp(INVISIBLE, 'g')
 const BLANK_ALL = new RegExp(BLANK, 'g')
 
 /**
- * The text as eyes tell it from others: `ö` is one sign however it is composed, any blank is a blank, and what takes no room is not there. For
- * comparing only.
+ * Makes strings that look alike compare equal: applies NFC, unifies spaces and removes invisible characters. Use it only for comparison.
  */
-export function asSeen(text: string): string {
-  return /^[\x00-\x7f]*$/.test(text) ? text : text.normalize('NFC').replace(UNSEEN_ALL, '').replace(BLANK_ALL, ' ')
+export function normalizeForComparison(text: string): string {
+  return /^[\x00-\x7f]*$/.test(text) ? text : text.normalize('NFC').replace(INVISIBLE_ALL, '').replace(BLANK_ALL, ' ')
 }
 
-/** Two spellings of one accent would be two keys that nobody can tell apart: a key is always in the composed form (NFC). A value stays as typed. */
-export function keyOf(text: string): string {
+/** Keys are normalized to NFC, so that two encodings of an accent are not two keys that look the same. Values are stored as typed. */
+export function normalizeKey(text: string): string {
   return text.normalize('NFC')
 }
 
-/** Whether the word reads as it is written where a command stands. */
-export function isPlain(word: string): boolean {
-  return !/[“„‟”«»＂❯]/.test(word) && !BLANK.test(word) && !UNSEEN.test(word) && !JOINER.test(word)
+/** Whether `normalizeLine` leaves the unquoted word unchanged. */
+export function survivesNormalization(word: string): boolean {
+  return !/[“„‟”«»＂❯]/.test(word) && !BLANK.test(word) && !INVISIBLE.test(word) && !JOINER.test(word)
 }
 
-class Writer {
+class LineNormalizer {
   readonly #source: string
   readonly #out: string[] = []
-  /** For each character written, where in the source it comes from. */
-  readonly #from: number[] = []
-  /** The last place of each quote: what is never closed must not be looked for again and again. */
-  readonly #last = new Map<string, number>()
+  /** The source offset of each output character. */
+  readonly #sourceOffsets: number[] = []
+  /** Caches the last position of each quote character, so that unclosed quotes do not cause repeated scans. */
+  readonly #lastQuoteIndex = new Map<string, number>()
   #at = 0
 
   constructor(source: string) {
     this.#source = source
   }
 
-  written(): PlainLine {
+  normalize(): NormalizedLine {
     for (let prompt = this.#promptEnd(); prompt > this.#at; prompt = this.#promptEnd()) this.#at = prompt
     while (this.#at < this.#source.length) this.#step()
-    const from = this.#from
+    const from = this.#sourceOffsets
     return { text: this.#out.join(''), columnOf: (column) => (from[column - 1] ?? (column > from.length ? this.#source.length : 0)) + 1 }
   }
 
   #promptEnd(): number {
     let end = this.#at
-    while (end < this.#source.length && (this.#isBlank(end) || UNSEEN.test(this.#source.charAt(end)))) end += 1
-    const sign = this.#source.charAt(end)
-    return sign === '❯' || ((sign === '>' || sign === '$') && this.#isBlank(end + 1)) ? end + 1 : this.#at
+    while (end < this.#source.length && (this.#isBlank(end) || INVISIBLE.test(this.#source.charAt(end)))) end += 1
+    const symbol = this.#source.charAt(end)
+    return symbol === '❯' || ((symbol === '>' || symbol === '$') && this.#isBlank(end + 1)) ? end + 1 : this.#at
   }
 
   #isBlank(at: number): boolean {
@@ -105,8 +106,8 @@ class Writer {
     const mayQuote = this.#out.length === 0 || BEFORE_QUOTE.test(this.#out.at(-1) ?? '')
     if (char === '#' && (this.#out.length === 0 || /\s/.test(this.#out.at(-1) ?? ''))) this.#copy(this.#source.length)
     else if (BLANK.test(char)) this.#put(' ', this.#at++)
-    else if (UNSEEN.test(char) || (JOINER.test(char) && this.#besideAscii())) this.#at += 1
-    else if (mayQuote && (char === '"' || Object.hasOwn(CLOSING, char))) this.#quoted(char)
+    else if (INVISIBLE.test(char) || (JOINER.test(char) && this.#besideAscii())) this.#at += 1
+    else if (mayQuote && (char === '"' || Object.hasOwn(CLOSING_QUOTES, char))) this.#quoted(char)
     else this.#put(char, this.#at++)
   }
 
@@ -120,11 +121,11 @@ class Writer {
     const start = this.#at
     const close = open === '"' ? this.#straightEnd(start) : this.#endOf(start, open)
     if (close < 0 && open !== '"' && (start + 1 === this.#source.length || this.#isBlank(start + 1))) {
-      // Alone it is a sign that somebody wants to store.
+      // A quote character on its own is a literal value.
       this.#put(open, this.#at++)
       return
     }
-    // The grammar says what is wrong with a quote that is never closed.
+    // Pass an unclosed quote through, so that the tokenizer reports it.
     if (close < 0) {
       this.#put('"', start)
       this.#at += 1
@@ -133,7 +134,7 @@ class Writer {
     }
     this.#put('"', start)
     let at = start + 1
-    // French sets a narrow blank inside the signs; it is theirs.
+    // French typography puts a no-break space inside guillemets; it is not part of the text.
     let end = close
     if (open === '«' && /[\u00a0\u202f]/.test(this.#source.charAt(at)) && at < end) at += 1
     if (open === '«' && /[\u00a0\u202f]/.test(this.#source.charAt(end - 1)) && at < end) end -= 1
@@ -147,21 +148,21 @@ class Writer {
     this.#at = close + 1
   }
 
-  /** Of a text that began with `"`: where the next one is, or else a typographic one at the end of a word. */
+  /** Finds the end of a string opened by `"`: the next `"`, or else a typographic quote at the end of a word. */
   #straightEnd(open: number): number {
     const straight = this.#find(open, '"')
     if (straight >= 0) return straight
-    for (const sign of ['”', '“']) {
-      const end = this.#find(open, sign)
+    for (const symbol of ['”', '“']) {
+      const end = this.#find(open, symbol)
       if (end >= 0 && (end + 1 === this.#source.length || this.#isBlank(end + 1))) return end
     }
     return -1
   }
 
-  /** Quotes of the same kind may stand inside: `“say “hi” twice”`. */
-  #endOf(open: number, sign: string): number {
-    const closing = CLOSING[sign] ?? ''
-    const last = Math.max(...[...closing].map((one) => this.#lastOf(one)))
+  /** Finds the matching closing quote. Quotes of the same kind may nest: `“say “hi” twice”`. */
+  #endOf(open: number, symbol: string): number {
+    const closing = CLOSING_QUOTES[symbol] ?? ''
+    const last = Math.max(...[...closing].map((closingQuote) => this.#lastOf(closingQuote)))
     let depth = 0
     let found = -1
     for (let at = open + 1; at <= last; at++) {
@@ -171,27 +172,27 @@ class Writer {
         found = at
         if (depth === 0) return at
         depth -= 1
-      } else if (char === sign) depth += 1
+      } else if (char === symbol) depth += 1
     }
     if (found >= 0) return found
-    for (const one of closing) this.#last.set(one, open)
+    for (const closingQuote of closing) this.#lastQuoteIndex.set(closingQuote, open)
     return this.#find(open, '"')
   }
 
-  #find(open: number, sign: string): number {
-    const last = this.#lastOf(sign)
+  #find(open: number, symbol: string): number {
+    const last = this.#lastOf(symbol)
     for (let at = open + 1; at <= last; at++) {
       if (this.#source.charAt(at) === '\\') at += 1
-      else if (this.#source.charAt(at) === sign) return at
+      else if (this.#source.charAt(at) === symbol) return at
     }
-    this.#last.set(sign, open)
+    this.#lastQuoteIndex.set(symbol, open)
     return -1
   }
 
-  #lastOf(sign: string): number {
-    const known = this.#last.get(sign) ?? this.#source.lastIndexOf(sign)
-    this.#last.set(sign, known)
-    return known
+  #lastOf(symbol: string): number {
+    const cached = this.#lastQuoteIndex.get(symbol) ?? this.#source.lastIndexOf(symbol)
+    this.#lastQuoteIndex.set(symbol, cached)
+    return cached
   }
 
   #copy(end: number): void {
@@ -200,6 +201,6 @@ class Writer {
 
   #put(char: string, from: number): void {
     this.#out.push(char)
-    this.#from.push(from)
+    this.#sourceOffsets.push(from)
   }
 }

@@ -1,22 +1,23 @@
-import { choiceOf, reasonOf } from '../../markdown/choice.ts'
-import type { Report } from './front-matter.ts'
+/** Parses `predict` blocks, the multiple-choice questions in lessons. */
+import { parseCheckboxChoice, parseWrongReason } from '../../markdown/choice.ts'
+import type { ProblemReporter } from './front-matter.ts'
 import type { Prediction } from './lab-types.ts'
 import type { Fence } from './markdown.ts'
 
 /**
- * A question, two choices or more with at least one right, each wrong one with `no:` below it if its author says why it is wrong, and `because:`
- * with the explanation. `exercise`: the file has blocks for a student, who gets the question without the answer, and ticks what he or she expects.
+ * A prediction has a question, two or more choices (at least one correct), an optional `no:` line under each wrong choice, and a `because:`
+ * explanation. In an `exercise` the student ticks the choice, so the solution and explanation may be missing.
  */
-export function readPrediction(fence: Fence, heading: string, report: Report, exercise: boolean): Prediction {
+export function readPrediction(fence: Fence, heading: string, report: ProblemReporter, exercise: boolean): Prediction {
   const question: string[] = []
   const choices: { text: string; right: boolean; unclear?: string }[] = []
   const reasons = new Map<number, string[]>()
   let because: string[] | null = null
   for (const [i, raw] of fence.body.entries()) {
     const line = raw.trim()
-    const choice = choiceOf(line)
-    const reason = reasonOf(line)
-    const reasoned = reasons.get(choices.length - 1)
+    const choice = parseCheckboxChoice(line)
+    const reason = parseWrongReason(line)
+    const reasonLines = reasons.get(choices.length - 1)
     if (because !== null) because.push(line)
     else if (choice !== null) {
       const { text, ticked, unclear } = choice
@@ -24,17 +25,17 @@ export function readPrediction(fence: Fence, heading: string, report: Report, ex
       if (unclear !== undefined) report(fence.bodyLine + i, `write [x] for a tick and [ ] for none, not [${unclear}]`)
     } else if (/^because:/i.test(line)) because = [line.slice('because:'.length).trim()]
     else if (choices.length === 0) question.push(line)
-    else if (reason !== null && reasoned === undefined) {
+    else if (reason !== null && reasonLines === undefined) {
       reasons.set(choices.length - 1, [reason])
       if (choices.at(-1)?.right === true) report(fence.bodyLine + i, 'no: says why a choice is wrong, and this one is right')
-    } else if (reasoned !== undefined) reasoned.push(line)
+    } else if (reasonLines !== undefined) reasonLines.push(line)
     else if (line !== '') report(fence.bodyLine + i, 'after the choices comes because: and the explanation')
   }
   const withReasons = choices.map((choice, at) => {
-    const why = joined(reasons.get(at) ?? [])
+    const why = joinLines(reasons.get(at) ?? [])
     return why === '' ? choice : { ...choice, why }
   })
-  const prediction = { question: joined(question), choices: withReasons, because: joined(because ?? []) }
+  const prediction = { question: joinLines(question), choices: withReasons, because: joinLines(because ?? []) }
   if (prediction.question === '') report(fence.line, 'a prediction begins with a question')
   if (choices.length < 2) report(fence.line, 'a prediction needs two choices or more, lines like - [ ] the second')
   if (!exercise && choices.length > 0 && !choices.some(({ right }) => right)) report(fence.line, 'no choice is right: mark it - [x]')
@@ -42,6 +43,6 @@ export function readPrediction(fence: Fence, heading: string, report: Report, ex
   return { kind: 'predict', line: fence.line, heading, ...prediction }
 }
 
-function joined(lines: readonly string[]): string {
+function joinLines(lines: readonly string[]): string {
   return lines.join(' ').replace(/\s+/g, ' ').trim()
 }

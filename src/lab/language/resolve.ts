@@ -1,9 +1,9 @@
-/** From a set as typed to the nodes it means now. A set is resolved once, when its command runs. */
+/** Resolves node set expressions to endpoint ids. A set is resolved once, when its command runs. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber, isNode } from '../../machine/ids.ts'
+import { compareIds, isNode } from '../../machine/ids.ts'
 import type { Random } from '../../machine/random.ts'
-import { USUAL_WORDS } from '../../modes/lead-words.ts'
-import type { LeadWords } from '../../modes/mode.ts'
+import { DEFAULT_LEADER_LABELS } from '../../modes/lead-words.ts'
+import type { LeaderLabels } from '../../modes/mode.ts'
 import type { SetExpr, SetItem } from './ast.ts'
 import { listNodes } from './sets.ts'
 
@@ -11,50 +11,50 @@ export interface SetContext {
   /** Every node of the cluster, dead ones included. */
   readonly members: readonly EndpointId[]
   readonly leader: EndpointId | null
-  /** What the mode calls it. */
-  readonly led?: LeadWords
-  /** Who may follow it: neither learners nor processes that do not belong. All, where left out. */
+  /** The mode's names for leader and follower, for error messages. */
+  readonly led?: LeaderLabels
+  /** The nodes that `follower` may select, which excludes learners and non-members. Defaults to all nodes. */
   readonly voters?: readonly EndpointId[]
   state(id: EndpointId): 'live' | 'asleep' | 'dead' | 'restarting'
   /** The nodes of the last fault command. */
   readonly last: readonly EndpointId[]
-  /** The lab's own stream: one seed, one choice. */
+  /** The lab's seeded random stream, which makes choices reproducible. */
   readonly random: Random
-  /** What `let` gave; undefined for a name it never gave. */
+  /** Returns the value of a `let` variable, or undefined if it is not defined. */
   variable(name: string): readonly EndpointId[] | string | number | null | undefined
-  /** Endpoints beside the nodes, such as `b0`: meant only where they are named. */
+  /** Helper processes such as `b0`. A set includes them only if it names them. */
   readonly helpers?: readonly EndpointId[]
-  /** Those of them that `dead` and `asleep` mean as well. */
+  /** Helpers that have a disk; `dead` and `asleep` include them. */
   readonly keepers?: readonly EndpointId[]
-  /** Whether this helper says that another one of its kind is at work. */
+  /** Whether this helper reports that another one of its kind is the active one. */
   isStandby?(id: EndpointId): boolean
   readonly groups?: ReadonlyMap<string, readonly EndpointId[]>
-  /** Those on the network now. */
+  /** The clients that currently exist. */
   readonly clients?: readonly EndpointId[]
-  /** The homes of a key in order, and the nodes that stand in for one of them; absent in a mode whose keys have none. */
+  /** Returns the key's preference list; `fallbacks` returns its fallback nodes. Both are absent in modes without preference lists. */
   homes?(key: string): readonly EndpointId[]
   fallbacks?(key: string): readonly EndpointId[]
 }
 
-export type Resolved =
+export type SetResolution =
   | {
       readonly ok: true
-      /** Each once, in the order of the set; never empty. */
+      /** The distinct ids, sorted by number; never empty. */
       readonly ids: readonly EndpointId[]
-      /** Those named one by one: a command that cannot apply to one of them is refused as a whole. Others are skipped. */
+      /** The ids that were named individually. If the command cannot apply to one of them it is refused; other ids are just skipped. */
       readonly exact: readonly EndpointId[]
-      /** All come from plural words (`followers`, `dead`, `all` …). */
+      /** Whether all ids come from plural words such as `followers`, `dead` or `all`. */
       readonly plural: boolean
     }
   | { readonly ok: false; readonly why: string }
 
-export type ResolvedGroups =
+export type GroupResolution =
   | { readonly ok: true; readonly groups: readonly (readonly EndpointId[])[] }
   | { readonly ok: false; readonly why: string }
 
-type Picked = { readonly ids: readonly EndpointId[] } | { readonly why: string }
+type ItemResolution = { readonly ids: readonly EndpointId[] } | { readonly why: string }
 
-export function resolveSet(set: SetExpr, context: SetContext): Resolved {
+export function resolveSet(set: SetExpr, context: SetContext): SetResolution {
   const ids: EndpointId[] = []
   const exact = new Set<EndpointId>()
   for (const item of inOrder(set.items)) {
@@ -65,18 +65,18 @@ export function resolveSet(set: SetExpr, context: SetContext): Resolved {
       if (isExact(item, picked.ids)) exact.add(id)
     }
   }
-  return { ok: true, ids: ids.sort(byNumber), exact: [...exact].sort(byNumber), plural: exact.size === 0 }
+  return { ok: true, ids: ids.sort(compareIds), exact: [...exact].sort(compareIds), plural: exact.size === 0 }
 }
 
 /**
- * The groups of `partition` (`cover`: every node must be in exactly one) or the two sides of a `cut`, `hold` or `link`, which may
- * share nodes: `link all | all` is every link. `random` and `follower` choose among nodes no other word took; `rest` is what remains.
+ * Resolves the groups of `partition` (with `cover`, every node must be in exactly one), or the two sides of `cut`, `hold` or `link`, which
+ * may overlap. `random` and `follower` choose among nodes that no other item took, and `rest` takes the remainder.
  */
-export function resolveGroups(groups: readonly SetExpr[], context: SetContext, cover: boolean): ResolvedGroups {
+export function resolveGroups(groups: readonly SetExpr[], context: SetContext, cover: boolean): GroupResolution {
   const found: EndpointId[][] = groups.map(() => [])
   const named = new Set<EndpointId>()
   const work = groups.flatMap((group, index) => group.items.map((item) => ({ item, index })))
-  work.sort((a, b) => rank(a.item) - rank(b.item))
+  work.sort((a, b) => resolutionOrder(a.item) - resolutionOrder(b.item))
   for (const { item, index } of work) {
     const picked = pick(item, context, new Set(named))
     if ('why' in picked) return { ok: false, why: picked.why }
@@ -92,18 +92,18 @@ export function resolveGroups(groups: readonly SetExpr[], context: SetContext, c
   if (cover && left.length > 0) {
     return { ok: false, why: `${listNodes(left)} ${left.length === 1 ? 'is' : 'are'} in no group; end with | rest` }
   }
-  return { ok: true, groups: found.map((group) => group.sort(byNumber)) }
+  return { ok: true, groups: found.map((group) => group.sort(compareIds)) }
 }
 
-/** Names first, then fixed words, then choices, and what remains last: a choice never takes a node that was named. */
-function rank(item: SetItem): number {
+/** Explicit ids resolve first, then keywords, then random choices, then `rest`, so that a choice never takes a named node. */
+function resolutionOrder(item: SetItem): number {
   if (item.kind === 'rest') return 3
   if (item.kind === 'random' || item.kind === 'follow' || item.kind === 'followAll') return 2
   return item.kind === 'node' || item.kind === 'client' || item.kind === 'helper' ? 0 : 1
 }
 
 function inOrder(items: readonly SetItem[]): SetItem[] {
-  return [...items].sort((a, b) => rank(a) - rank(b))
+  return [...items].sort((a, b) => resolutionOrder(a) - resolutionOrder(b))
 }
 
 function isExact(item: SetItem, ids: readonly EndpointId[]): boolean {
@@ -123,15 +123,15 @@ function isExact(item: SetItem, ids: readonly EndpointId[]): boolean {
   }
 }
 
-function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>): Picked {
-  const { members, leader, state, led = USUAL_WORDS } = context
+function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>): ItemResolution {
+  const { members, leader, state, led: roleNames = DEFAULT_LEADER_LABELS } = context
   const free = members.filter((id) => state(id) === 'live' && !taken.has(id))
   const followers = free.filter((id) => id !== leader && (context.voters?.includes(id) ?? true))
   switch (item.kind) {
     case 'client':
       return { ids: [item.id] }
     case 'clients':
-      return some(context.clients ?? [], 'there is no client yet')
+      return nonEmpty(context.clients ?? [], 'there is no client yet')
     case 'node':
       return members.includes(item.id) ? { ids: [item.id] } : { why: `there is no ${item.id}; the nodes are ${listNodes(members)}` }
     case 'helper':
@@ -141,72 +141,75 @@ function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>
     case 'role':
       return pickRole(item, context)
     case 'lead':
-      return leader === null ? { why: `there is no ${led.lead} now` } : { ids: [leader] }
+      return leader === null ? { why: `there is no ${roleNames.lead} now` } : { ids: [leader] }
     case 'follow':
-      return choose(followers, 1, ['live', led.follow, led.followAll], context.random)
+      return choose(followers, 1, ['live', roleNames.follow, roleNames.followAll], context.random)
     case 'followAll':
-      if (item.count === null) return some(followers, `no ${led.follow} is live`)
-      return choose(followers, item.count, ['live', led.follow, led.followAll], context.random)
+      if (item.count === null) return nonEmpty(followers, `no ${roleNames.follow} is live`)
+      return choose(followers, item.count, ['live', roleNames.follow, roleNames.followAll], context.random)
     case 'random':
       return choose(free, item.count, ['live', 'node', 'nodes'], context.random)
     case 'dead':
     case 'asleep':
-      return some(
+      return nonEmpty(
         [...members, ...(context.keepers ?? [])].filter((id) => state(id) === item.kind),
         `no node is ${item.kind}`,
       )
     case 'last':
-      return some(context.last, 'no fault command named nodes yet')
+      return nonEmpty(context.last, 'no fault command named nodes yet')
     case 'all':
       return { ids: members }
     case 'rest':
-      return some(
+      return nonEmpty(
         members.filter((id) => !taken.has(id)),
         'no node is left for rest',
       )
     case 'variable':
       return fromVariable(item.name, context)
     case 'home':
-      return home(item.key, item.place, context)
+      return replicaAt(item.key, item.place, context)
     case 'homes':
-      return some(context.homes?.(item.key) ?? [], `nobody knows the homes of ${item.key} now`)
+      return nonEmpty(context.homes?.(item.key) ?? [], `nobody knows the homes of ${item.key} now`)
     case 'fallback':
-      return some(context.fallbacks?.(item.key) ?? [], `no node stands in for a home of ${item.key} now`)
+      return nonEmpty(context.fallbacks?.(item.key) ?? [], `no node stands in for a home of ${item.key} now`)
   }
 }
 
-function pickHelper(id: EndpointId, { helpers = [] }: SetContext): Picked {
+function pickHelper(id: EndpointId, { helpers = [] }: SetContext): ItemResolution {
   if (helpers.includes(id)) return { ids: [id] }
   return { why: helpers.length === 0 ? `there is no ${id} under these settings` : `there is no ${id}; there is ${helpers.join(' ')}` }
 }
 
-function pickGroup(name: string, { groups = new Map() }: SetContext): Picked {
-  return some(groups.get(name) ?? [], `there is no group ${name}; the groups are ${[...groups.keys()].join(' ')}`)
+function pickGroup(name: string, { groups = new Map() }: SetContext): ItemResolution {
+  return nonEmpty(groups.get(name) ?? [], `there is no group ${name}; the groups are ${[...groups.keys()].join(' ')}`)
 }
 
-/** A helper that is alone in its role is meant in any state, so that `restart monitor` undoes `kill monitor`. */
-function pickRole({ name, letter, all }: Extract<SetItem, { kind: 'role' }>, { helpers = [], state, isStandby }: SetContext): Picked {
+/** The only helper of a role is selected in any state, so that `restart monitor` undoes `kill monitor`. */
+function pickRole(
+  { name, letter, all }: Extract<SetItem, { kind: 'role' }>,
+  { helpers = [], state, isStandby }: SetContext,
+): ItemResolution {
   const ids = helpers.filter((id) => id.startsWith(letter))
-  if (all || ids.length <= 1) return some(ids, `there is no ${name} under these settings`)
-  const atWork = ids.filter((id) => state(id) === 'live' && isStandby?.(id) !== true)
-  if (atWork.length === 1) return { ids: atWork }
-  const why = atWork.length === 0 ? `no ${name} is at work now` : `${atWork.length} ${name}s are at work`
+  if (all || ids.length <= 1) return nonEmpty(ids, `there is no ${name} under these settings`)
+  const active = ids.filter((id) => state(id) === 'live' && isStandby?.(id) !== true)
+  if (active.length === 1) return { ids: active }
+  const why = active.length === 0 ? `no ${name} is at work now` : `${active.length} ${name}s are at work`
   return { why: `${why}; name one of ${ids.join(' ')}` }
 }
 
-type Called = readonly [how: string, one: string, several: string]
+type NounForms = readonly [adjective: string, singular: string, plural: string]
 
-function choose(from: readonly EndpointId[], count: number, [how, one, several]: Called, random: Random): Picked {
+function choose(from: readonly EndpointId[], count: number, [adjective, singular, plural]: NounForms, random: Random): ItemResolution {
   if (from.length >= count) return { ids: random.shuffle(from).slice(0, count) }
-  if (from.length === 0) return { why: `there is no ${how} ${one}` }
-  return { why: from.length === 1 ? `there is only 1 ${how} ${one}` : `there are only ${from.length} ${how} ${several}` }
+  if (from.length === 0) return { why: `there is no ${adjective} ${singular}` }
+  return { why: from.length === 1 ? `there is only 1 ${adjective} ${singular}` : `there are only ${from.length} ${adjective} ${plural}` }
 }
 
-function some(ids: readonly EndpointId[], why: string): Picked {
+function nonEmpty(ids: readonly EndpointId[], why: string): ItemResolution {
   return ids.length === 0 ? { why } : { ids }
 }
 
-function fromVariable(name: string, context: SetContext): Picked {
+function fromVariable(name: string, context: SetContext): ItemResolution {
   const value = context.variable(name)
   if (value === undefined) return { why: `nothing is named $${name}` }
   const ids = typeof value === 'string' ? (context.groups?.get(value) ?? [value]) : value
@@ -218,7 +221,7 @@ function fromVariable(name: string, context: SetContext): Picked {
   return { why: `$${name} is ${value === null ? 'none' : String(value)}, not a node` }
 }
 
-function home(key: string, place: number, context: SetContext): Picked {
+function replicaAt(key: string, place: number, context: SetContext): ItemResolution {
   const homes = context.homes?.(key) ?? []
   const id = homes[place - 1]
   return id === undefined ? { why: `${key} has ${homes.length} homes, so no home ${place}` } : { ids: [id] }

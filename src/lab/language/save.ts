@@ -1,4 +1,4 @@
-/** A typed session as a lab file. It parses what it wrote, so a saved lab always reads. */
+/** Converts an interactive session to a lab file, for `save`. The output is parsed again, so a saved lab is always valid. */
 
 import { formatDuration } from '../../machine/units.ts'
 import type { ParsedCommand, SettingChange } from './ast.ts'
@@ -8,12 +8,12 @@ import { type LabContext, parseLab } from './lab-file.ts'
 import { describeLabProblem } from './lab-types.ts'
 import { asPattern } from './match.ts'
 import { parseLine } from './parse.ts'
-import { innermost } from './which-command.ts'
+import { innermostCommand } from './which-command.ts'
 
 export interface TranscriptEntry {
-  /** As typed. */
+  /** The command as typed. */
   readonly text: string
-  /** When it was entered and when its answer came; milliseconds on one clock. */
+  /** The times of the command's start and of its answer, on the same clock. */
   readonly startMs: number
   readonly endMs: number
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
@@ -21,47 +21,47 @@ export interface TranscriptEntry {
   readonly answer: readonly string[]
 }
 
-export interface Session {
+export interface SessionToSave {
   readonly title: string
   readonly mode: string
   readonly nodes: number
-  /** The seed in use, even if it was drawn. */
+  /** The seed in use, even if it was drawn at random. */
   readonly seed: string
-  /** What differs from the defaults. */
+  /** The settings that differ from the defaults. */
   readonly settings: readonly SettingChange[]
   readonly transcript: readonly TranscriptEntry[]
-  /** Numbers that `let` gave before the transcript begins. */
+  /** Numeric variables that `let` defined before the transcript starts. */
   readonly measured?: ReadonlyMap<string, number>
 }
 
-export type Saved = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }
+export type SaveResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }
 
-/** Shorter pauses are typing. */
-const PAUSE_MS = 500
-/** In longer ones somebody was away. */
-const LONGEST_PAUSE_MS = 3_600_000
-/** What another machine may take longer, and what a lab does beside its commands. */
-const MARGIN_MS = 60_000
-/** About this session, not part of the experiment. */
+/** A shorter pause is typing time, and is not saved as a `wait`. */
+const MIN_PAUSE_MS = 500
+/** Longer pauses are capped: the user was away. */
+const MAX_PAUSE_MS = 3_600_000
+/** Added to the lab's time limit, for slower hosts and for startup and checks. */
+const TIME_LIMIT_MARGIN_MS = 60_000
+/** Commands that concern the session and are not part of the experiment. */
 const NOT_SAVED = ['nothing', 'help', 'save', 'run', 'learn', 'play', 'quit']
-/** Their value is the point of the command; other answers tell of this one run. */
+/** Commands whose answer is saved as the expected output. Other answers are specific to one run. */
 const WITH_VALUE = ['get', 'add', 'mul', 'append']
 
-export function saveLab(session: Session, context: LabContext): Saved {
+export function saveLab(session: SessionToSave, context: LabContext): SaveResult {
   const mode = context.modes.find(({ name }) => name === session.mode)
   if (mode === undefined) return { ok: false, why: `there is no mode ${session.mode}` }
-  const unread: string[] = []
-  const kept = session.transcript.flatMap((entry) => {
+  const unparsable: string[] = []
+  const steps = session.transcript.flatMap((entry) => {
     const parsed = parseLine(entry.text, { ...context, mode })
-    if (!parsed.ok) unread.push(`${entry.text}: ${describeProblem(parsed.error)}`)
+    if (!parsed.ok) unparsable.push(`${entry.text}: ${describeProblem(parsed.error)}`)
     return parsed.ok && !NOT_SAVED.includes(parsed.command.name) ? [{ entry, command: parsed.command }] : []
   })
-  // Left out, it could be the very check that the lab is for.
-  if (unread[0] !== undefined) return { ok: false, why: `a line that was typed does not read any more: ${unread[0]}` }
-  if (kept.length === 0) return { ok: false, why: 'there is nothing to save yet' }
+  // Do not drop a line that fails to parse: it could be the check that the lab exists for.
+  if (unparsable[0] !== undefined) return { ok: false, why: `a line that was typed does not read any more: ${unparsable[0]}` }
+  if (steps.length === 0) return { ok: false, why: 'there is nothing to save yet' }
   const measured = new Map(session.measured)
-  const { lines, lengthMs } = scriptOf(kept, measured)
-  const text = `${frontMatter(session, lengthMs + MARGIN_MS)}\n# ${heading(session.title)}\n\n\`\`\`lab\n${lines.join('\n')}\n\`\`\`\n`
+  const { lines, lengthMs } = scriptOf(steps, measured)
+  const text = `${frontMatter(session, lengthMs + TIME_LIMIT_MARGIN_MS)}\n# ${heading(session.title)}\n\n\`\`\`lab\n${lines.join('\n')}\n\`\`\`\n`
   const parsed = parseLab(text, 'saved', context)
   if (parsed.ok) return { ok: true, text }
   const older = [...measured.keys()].find((name) => text.includes(`$${name}`))
@@ -70,45 +70,48 @@ export function saveLab(session: Session, context: LabContext): Saved {
   return { ok: false, why: `what it would write does not read: ${problem === undefined ? 'unknown' : describeLabProblem(problem)}` }
 }
 
-interface Kept {
+interface SavedStep {
   readonly entry: TranscriptEntry
   readonly command: ParsedCommand
 }
 
-/** The steps, and how long they take at most: what overlapped counts twice. */
-function scriptOf(kept: readonly Kept[], measured: Map<string, number>): { readonly lines: readonly string[]; readonly lengthMs: number } {
+/** Returns the step lines and an upper bound on their duration; overlapping commands are counted separately. */
+function scriptOf(
+  steps: readonly SavedStep[],
+  measured: Map<string, number>,
+): { readonly lines: readonly string[]; readonly lengthMs: number } {
   const lines: string[] = []
   let before: TranscriptEntry | null = null
   let lengthMs = 0
   let overlapped = false
-  for (const [i, { entry, command }] of kept.entries()) {
+  for (const [i, { entry, command }] of steps.entries()) {
     if (before !== null) {
       const pauseMs = entry.startMs - (overlapped ? before.startMs : before.endMs)
-      const waitMs = Math.min(LONGEST_PAUSE_MS, Math.round(pauseMs / 100) * 100)
-      if (pauseMs > PAUSE_MS) lines.push(`> wait ${formatDuration(waitMs)}`)
+      const waitMs = Math.min(MAX_PAUSE_MS, Math.round(pauseMs / 100) * 100)
+      if (pauseMs > MIN_PAUSE_MS) lines.push(`> wait ${formatDuration(waitMs)}`)
       lengthMs += Math.max(0, waitMs)
     }
     lengthMs += entry.endMs - entry.startMs
-    const next = kept[i + 1]?.entry
+    const next = steps[i + 1]?.entry
     overlapped = command.background || (next !== undefined && next.startMs < entry.endMs && mayOverlap(command))
-    lines.push(...stepLines(entry, command, withNumbers(command, measured), overlapped))
+    lines.push(...stepLines(entry, command, inlineMeasuredValues(command, measured), overlapped))
     before = entry
   }
   return { lines, lengthMs }
 }
 
-/** Time commands and questions to the lab take the next line only when they are done. */
+/** Commands that order or configure the script are never saved as background commands. */
 function mayOverlap(command: ParsedCommand): boolean {
   return !['wait', 'await', 'let', 'mark', 'set', 'reset', 'always'].includes(command.name)
 }
 
-/** What a name stood for takes its place where the line that gave it is not saved. `measured` loses what is named anew. */
-function withNumbers(command: ParsedCommand, measured: Map<string, number>): string {
+/** Replaces a variable with its value if the `let` that defined it is not saved. Removes redefined variables from `measured`. */
+function inlineMeasuredValues(command: ParsedCommand, measured: Map<string, number>): string {
   const { text } = command
-  const said = innermost(command)
-  if (said.name === 'let') measured.delete(said.variable)
-  if (said.name !== 'expect' && said.name !== 'always') return text
-  const { claim } = said.expectation
+  const inner = innermostCommand(command)
+  if (inner.name === 'let') measured.delete(inner.variable)
+  if (inner.name !== 'expect' && inner.name !== 'always') return text
+  const { claim } = inner.expectation
   if (claim.kind !== 'comparison' || claim.operand.kind !== 'variable') return text
   const { name } = claim.operand
   const at = text.lastIndexOf(`$${name}`)
@@ -121,7 +124,7 @@ function stepLines(entry: TranscriptEntry, command: ParsedCommand, text: string,
   return WITH_VALUE.includes(command.name) && entry.answer.length > 0 ? [line, ...entry.answer.map(asPattern)] : [line]
 }
 
-function frontMatter(session: Session, limitMs: number): string {
+function frontMatter(session: SessionToSave, limitMs: number): string {
   const rows: [string, string][] = [
     ['title', session.title],
     ['mode', session.mode],
@@ -132,13 +135,13 @@ function frontMatter(session: Session, limitMs: number): string {
       .filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name))
       .map(({ name, value }): [string, string] => [name, value]),
   ]
-  return `---\n${rows.map(([name, value]) => `${name}: ${name === 'title' || !PLAIN.test(value) ? JSON.stringify(value) : value}`).join('\n')}\n---`
+  return `---\n${rows.map(([name, value]) => `${name}: ${name === 'title' || !SAFE_YAML_SCALAR.test(value) ? JSON.stringify(value) : value}`).join('\n')}\n---`
 }
 
-/** What means the same in YAML with quotes and without. */
-const PLAIN = /^[\w.,/%+-]+$/
+/** Matches values that need no quotes in YAML. */
+const SAFE_YAML_SCALAR = /^[\w.,/%+-]+$/
 
-/** In whole minutes; more than a day is no duration. */
+/** Rounds up to whole minutes, capped at one day, the longest duration that parses. */
 function limitOf(ms: number): string {
   return `${Math.min(24 * 60, Math.ceil(ms / 60_000))}m`
 }

@@ -1,9 +1,9 @@
 /**
- * The shape of a command as data: parser, help, completion and the typed API all read it.
- * A mode adds commands of its own as such data, without code.
+ * The declarative description of a command, which drives the parser, help, completion and the typed API. Modes declare their commands in
+ * this form.
  */
 
-export const GROUPS = [
+export const COMMAND_GROUPS = [
   'data',
   'processes',
   'members',
@@ -16,9 +16,9 @@ export const GROUPS = [
   'say',
   'lab',
 ] as const
-export type Group = (typeof GROUPS)[number]
+export type CommandGroup = (typeof COMMAND_GROUPS)[number]
 
-/** What stands at a position; says too what to offer when completing there. */
+/** The kind of a positional argument. It also selects the completion candidates. */
 export type ArgKind =
   | 'key'
   | 'value'
@@ -27,14 +27,14 @@ export type ArgKind =
   | 'duration'
   | 'skew'
   | 'nodes'
-  /** Node sets parted by `|` or `->`. */
+  /** Node sets separated by `|` or `->`. */
   | 'groups'
   | 'client'
   | 'event'
   | 'word'
   | 'command'
   | 'expectation'
-  /** `NAME = SET or FACT`. */
+  /** The argument of `let`: `NAME = SET or FACT`. */
   | 'binding'
   | 'setting'
   | 'check'
@@ -44,7 +44,7 @@ export type ArgKind =
 export interface ArgSpec {
   readonly name: string
   readonly kind: ArgKind
-  /** For `word`, and words that may stand in place of another kind: `partition halves`. */
+  /** The allowed values of a `word` argument, or keywords that may replace another kind: `partition halves`. */
   readonly choices?: readonly string[]
   readonly optional?: true
 }
@@ -57,9 +57,9 @@ export type OptionKind =
   | 'ops-rate'
   | 'count'
   | 'choice'
-  /** Several of the choices, parted by commas. */
+  /** A comma-separated list of choices. */
   | 'choices'
-  /** `put:40,get:50`. */
+  /** Weighted choices, such as `put:40,get:50`. */
   | 'weights'
   | 'client'
   | 'node'
@@ -69,7 +69,7 @@ export interface OptionSpec {
   readonly name: string
   readonly kind: OptionKind
   readonly choices?: readonly string[]
-  /** Least and most, for counts and durations (milliseconds). */
+  /** Bounds for counts, and for durations in milliseconds. */
   readonly min?: number
   readonly max?: number
   readonly help: string
@@ -77,14 +77,14 @@ export interface OptionSpec {
 
 export interface CommandSpec {
   readonly name: string
-  readonly group: Group
-  /** One form a line: `cut A | B`. */
+  readonly group: CommandGroup
+  /** One entry per form of the command, such as `cut A | B`. */
   readonly usage: readonly string[]
-  /** One line: what it does. */
+  /** A one-line description. */
   readonly help: string
-  /** What another form does, where that is another thing: `add G: …`. */
+  /** The description of an alternative form that does something else: `add G: …`. */
   readonly also?: string
-  /** Lines that parse in a five-node cluster. */
+  /** Example lines. Each must parse in a five-node cluster. */
   readonly examples: readonly string[]
   readonly args: readonly ArgSpec[]
   readonly options: readonly OptionSpec[]

@@ -1,55 +1,57 @@
-/** The one table of commands. Parser, help, completion, labs, line mode and the typed API read it. */
+/** The table of all commands, shared by the parser, help, completion, lab files, line mode and the typed API. */
 import type { CoreCommand } from './command.ts'
 import { dataCommands, modeDataCommands, withDataOptions } from './commands/data.ts'
-import { disturbCommands, withOperations } from './commands/disturb.ts'
-import { labCommands } from './commands/labs.ts'
-import { lookCommands } from './commands/look.ts'
-import { memberCommands, modeClusterCommands, withAlias, withMembers } from './commands/members.ts'
+import { disturbanceCommands, withModeLoadMix } from './commands/disturb.ts'
+import { sessionCommands } from './commands/labs.ts'
+import { inspectionCommands } from './commands/look.ts'
+import { membershipCommands, modeClusterCommands, withAlias, withModeMembership } from './commands/members.ts'
 import { networkCommands } from './commands/network.ts'
 import { processCommands } from './commands/processes.ts'
-import { sayCommands } from './commands/say.ts'
+import { assertionCommands } from './commands/say.ts'
 import { timeCommands } from './commands/time.ts'
-import type { ModeWords } from './context.ts'
+import type { ModeSyntax } from './context.ts'
 import type { CommandSpec } from './spec.ts'
 
 export const COMMANDS: readonly CoreCommand[] = [
   ...dataCommands,
   ...processCommands,
-  ...memberCommands,
+  ...membershipCommands,
   ...networkCommands,
-  ...disturbCommands,
+  ...disturbanceCommands,
   ...timeCommands,
-  ...lookCommands,
-  ...sayCommands,
-  ...labCommands,
+  ...inspectionCommands,
+  ...assertionCommands,
+  ...sessionCommands,
 ]
 
-const DATA = new Set(dataCommands.map(({ name }) => name))
-/** What a client asks of the store or the cluster: a mode has those that its clients understand. */
-const OPERATIONS = new Set([...DATA, ...memberCommands.map(({ name }) => name)])
+const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
+/** Commands that a client sends. A mode has only those that it lists in `operations`. */
+const OPERATIONS = new Set([...DATA_COMMAND_NAMES, ...membershipCommands.map(({ name }) => name)])
 
-/** The common commands, as this mode has them, and its own operations: those on the cluster take the place of common ones of the same name. */
-export function coreCommandsOf(mode: ModeWords): CoreCommand[] {
-  const onCluster = modeClusterCommands(mode)
-  const has = (name: string): boolean => mode.operations.includes(name) && !onCluster.some((command) => command.name === name)
+/**
+ * Returns the built-in commands adapted to the mode, plus its own operations. Its administrative commands replace built-in ones of the same
+ * name.
+ */
+export function coreCommandsOf(mode: ModeSyntax): CoreCommand[] {
+  const clusterCommands = modeClusterCommands(mode)
+  const has = (name: string): boolean => mode.operations.includes(name) && !clusterCommands.some((command) => command.name === name)
   const common = COMMANDS.filter(({ name }) => !OPERATIONS.has(name) || has(name)).map((command) => {
-    if (DATA.has(command.name)) return withAlias(withDataOptions(command, mode), mode)
-    return command.name === 'load' ? withOperations(command, mode) : withMembers(command, mode)
+    if (DATA_COMMAND_NAMES.has(command.name)) return withAlias(withDataOptions(command, mode), mode)
+    return command.name === 'load' ? withModeLoadMix(command, mode) : withModeMembership(command, mode)
   })
-  return [...common, ...onCluster, ...modeDataCommands(mode).map((command) => withDataOptions(command, mode))]
+  return [...common, ...clusterCommands, ...modeDataCommands(mode).map((command) => withDataOptions(command, mode))]
 }
 
-/** All commands a mode has: the common ones, then its own. */
-export function commandsOf(mode: ModeWords): CommandSpec[] {
-  return [...coreCommandsOf(mode), ...(mode.commands ?? []).map((words): CommandSpec => ({ ...words, group: 'look', options: [] }))]
+/** Returns all commands of a mode: the core commands, then its inspection commands. */
+export function commandsOf(mode: ModeSyntax): CommandSpec[] {
+  return [...coreCommandsOf(mode), ...(mode.viewCommands ?? []).map((syntax): CommandSpec => ({ ...syntax, group: 'look', options: [] }))]
 }
 
-/** A word for something that clients ask, in whichever mode. */
+/** Whether the name is a built-in client operation, whether or not the current mode supports it. */
 export function isOperation(name: string): boolean {
   return OPERATIONS.has(name)
 }
 
-/** Whether the mode has this word as a command. */
-export function hasCommand(mode: ModeWords, name: string): boolean {
+export function hasCommand(mode: ModeSyntax, name: string): boolean {
   return commandsOf(mode).some((command) => command.name === name)
 }

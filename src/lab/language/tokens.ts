@@ -1,9 +1,10 @@
+/** Splits a command line into tokens, and quotes text so that it reads back unchanged. */
 import { reject } from './errors.ts'
-import { isPlain } from './plain-line.ts'
+import { survivesNormalization } from './plain-line.ts'
 
 /**
- * The words of a line. `start` and `end` are offsets into it; a column is an offset plus one.
- * A quoted word is never an option, an operator, a set or a comment.
+ * A token of a command line. `start` and `end` are offsets; a column is an offset plus one. A quoted token is never an option, operator,
+ * set or comment.
  */
 export type Token =
   | { readonly kind: 'word'; readonly text: string; readonly start: number; readonly end: number }
@@ -18,27 +19,27 @@ export type Token =
     }
   | { readonly kind: 'operator'; readonly text: '|' | '->'; readonly start: number; readonly end: number }
 
-export interface Line {
+export interface TokenizedLine {
   readonly source: string
   readonly tokens: readonly Token[]
-  /** The line ended in `&`. */
+  /** Whether the line ended in `&`. */
   readonly background: boolean
   /** Offset where the command ends: before `&`, a comment and trailing blanks. */
   readonly end: number
 }
 
-/** A value of 64 kB with every character escaped still fits. */
-const LONGEST_LINE = 450_000
+/** Large enough for a 64 kB value with every character escaped. */
+const MAX_LINE_LENGTH = 450_000
 
 const OPTION = /^([A-Za-z][A-Za-z0-9-]*)=/
 const CALL = /(?:^|,)[A-Za-z][A-Za-z-]{0,40}$/
-/** Longer than any key with its node set; bounds the look ahead. */
-const LONGEST_CALL = 1_000
+/** Bounds the lookahead for a closing bracket. Any key with its node set is shorter. */
+const MAX_CALL_LENGTH = 1_000
 const ESCAPES: Readonly<Record<string, string>> = { '"': '"', '\\': '\\', n: '\n', r: '\r', t: '\t' }
 
-/** Rejects an unclosed quote, a quote inside a word, a control character, and a line over LONGEST_LINE characters. */
-export function tokenize(source: string): Line {
-  if (source.length > LONGEST_LINE) reject(`the line has ${source.length} characters; ${LONGEST_LINE} are the most`, 1)
+/** Rejects an unclosed quote, a quote inside a word, a control character, and a line longer than MAX_LINE_LENGTH. */
+export function tokenize(source: string): TokenizedLine {
+  if (source.length > MAX_LINE_LENGTH) reject(`the line has ${source.length} characters; ${MAX_LINE_LENGTH} are the most`, 1)
   const control = source.search(/[\u0000-\u0008\u000a-\u001f\u007f]/)
   if (control >= 0) reject('a control character; write it as \\n, \\t or \\u001b inside quotes', control + 1)
   const tokens: Token[] = []
@@ -60,7 +61,7 @@ export function tokenize(source: string): Line {
   return { source, tokens, background, end: tokens.at(-1)?.end ?? 0 }
 }
 
-/** How the lab tells and keeps a command: without the blanks around it, `&` and comment. */
+/** Returns the command's text without surrounding spaces, `&` and comment, as events and the transcript record it. */
 export function commandText(source: string, tokens: readonly Token[]): string {
   return source.slice(tokens[0]?.start ?? 0, tokens.at(-1)?.end ?? 0)
 }
@@ -70,7 +71,7 @@ function nextToken(source: string, start: number): Token {
   if (operator !== null) return { kind: 'operator', text: operator, start, end: start + operator.length }
   if (source.charAt(start) === '"') {
     const quoted = readQuoted(source, start)
-    endsCleanly(source, quoted.end)
+    requireSeparator(source, quoted.end)
     return { kind: 'quoted', text: quoted.text, start, end: quoted.end }
   }
   return readWord(source, start)
@@ -84,14 +85,14 @@ function readWord(source: string, start: number): Token {
     if (char === '"') {
       if (!before.endsWith('=')) reject('a quote inside a word; put the whole word in quotes', at + 1)
       const quoted = readQuoted(source, at)
-      endsCleanly(source, quoted.end)
+      requireSeparator(source, quoted.end)
       const name = OPTION.exec(before)?.[1]
       if (name === undefined || before.length !== name.length + 1) {
         return { kind: 'word', text: source.slice(start, quoted.end), start, end: quoted.end }
       }
       return { kind: 'option', name, value: quoted.text, valueStart: at, start, end: quoted.end }
     }
-    at = char === '(' && isCallName(before) ? afterCall(source, at) : at + 1
+    at = char === '(' && isCallName(before) ? endOfCall(source, at) : at + 1
   }
   const text = source.slice(start, at)
   const name = OPTION.exec(text)?.[1]
@@ -99,16 +100,16 @@ function readWord(source: string, start: number): Token {
   return { kind: 'option', name, value: text.slice(name.length + 1), valueStart: start + name.length + 1, start, end: at }
 }
 
-/** Only the end of a long word is looked at: `f(((…` must not cost the square of its length. */
+/** Only the end of a long word is tested, so that `f(((…` does not take quadratic time. */
 function isCallName(before: string): boolean {
   return CALL.test(before.length > 50 ? `.${before.slice(-50)}` : before)
 }
 
-/** `home(my key, 1)` is one word although it holds blanks; a bracket that never closes is an ordinary letter. */
-function afterCall(source: string, open: number): number {
+/** A call such as `home(my key, 1)` is one token despite its spaces. An unclosed bracket is an ordinary character. */
+function endOfCall(source: string, open: number): number {
   let depth = 0
   let at = open
-  while (at < Math.min(source.length, open + LONGEST_CALL)) {
+  while (at < Math.min(source.length, open + MAX_CALL_LENGTH)) {
     const char = source.charAt(at)
     if (char === '"') {
       const close = closingQuote(source, at)
@@ -142,7 +143,7 @@ export function readQuoted(source: string, open: number): { text: string; end: n
   return { text, end: close + 1 }
 }
 
-function endsCleanly(source: string, end: number): void {
+function requireSeparator(source: string, end: number): void {
   if (end < source.length && !isBlank(source.charAt(end)) && operatorAt(source, end) === null) {
     reject('leave a blank after the closing quote', end + 1)
   }
@@ -157,7 +158,7 @@ export function isBlank(char: string): boolean {
   return char === ' ' || char === '\t'
 }
 
-/** The text in quotes, so that it reads back as the same text on one line. */
+/** Quotes and escapes text so that it fits on one line and parses back unchanged. */
 export function quote(text: string): string {
   const escaped = text.replace(/["\\\u0000-\u001f\u007f]/g, (char) => {
     if (char === '"' || char === '\\') return `\\${char}`
@@ -167,8 +168,8 @@ export function quote(text: string): string {
   return `"${escaped}"`
 }
 
-/** The text as a person would type it as a key or a value: in quotes only where it must be. */
+/** Returns a key or value as a user would type it, quoted only if necessary. */
 export function quoteIfNeeded(text: string): string {
-  const bare = /^[^\s"|#=&$()\\\u0000-\u001f\u007f]+$/.test(text) && !text.includes('->') && text !== 'none' && isPlain(text)
+  const bare = /^[^\s"|#=&$()\\\u0000-\u001f\u007f]+$/.test(text) && !text.includes('->') && text !== 'none' && survivesNormalization(text)
   return bare ? text : quote(text)
 }

@@ -1,4 +1,4 @@
-/** What `# view: NAME` in a lab block may name, and the key that shows it. The fourth view has a name for each mode. */
+/** The views that a `# view: NAME` comment can select, each with its TUI key. View 4 depends on the mode and has several names. */
 export const VIEW_KEYS = {
   cluster: '1',
   messages: '2',
@@ -13,8 +13,8 @@ export const VIEW_KEYS = {
 
 export type ViewName = keyof typeof VIEW_KEYS
 
-/** Null for any other comment, also for one that begins with `view:` and goes on in its author's own words. */
-export function viewIn(comment: string): ViewName | null {
+/** Returns null for any other comment, including ordinary prose that starts with `view:`. */
+export function parseViewDirective(comment: string): ViewName | null {
   const name = /^view:\s*(\w+)\s*$/.exec(comment.toLowerCase())?.[1] ?? ''
   return Object.hasOwn(VIEW_KEYS, name) ? (name as ViewName) : null
 }

@@ -1,18 +1,18 @@
-/** Which command a line is about: `at 3s get city` answers as the `get` that it holds, `after` and `every` answer for themselves. */
+/** Classifies commands. `at 3s get city` counts as the `get` that it wraps, while `after` and `every` count as themselves. */
 import type { CommandBody, DataCommand, ParsedCommand } from './ast.ts'
 
-/** Commands that judge: what they answer is a verdict. */
-export const JUDGING: readonly string[] = ['expect', 'check']
+/** Commands whose answer is a verdict. */
+export const VERDICT_COMMANDS: readonly string[] = ['expect', 'check']
 
-/** They change nothing: once nobody waits for them, nothing of them is left to happen. */
-const LOOKING: readonly string[] = [...JUDGING, 'get', 'holder', 'queue', 'select', 'table', 'wait', 'await']
+/** Commands without side effects, so abandoning one leaves nothing pending. */
+const READ_ONLY_COMMANDS: readonly string[] = [...VERDICT_COMMANDS, 'get', 'holder', 'queue', 'select', 'table', 'wait', 'await']
 
-export function changesNothing(line: string): boolean {
-  return LOOKING.includes(commandWord(line))
+export function isReadOnlyCommand(line: string): boolean {
+  return READ_ONLY_COMMANDS.includes(commandNameOfLine(line))
 }
 
-/** A record, so that the compiler misses a name that is not here. */
-const DATA: Readonly<Record<DataCommand['name'], true>> = {
+/** A record instead of a list, so that the compiler reports a missing name. */
+const DATA_COMMANDS: Readonly<Record<DataCommand['name'], true>> = {
   put: true,
   get: true,
   del: true,
@@ -24,40 +24,40 @@ const DATA: Readonly<Record<DataCommand['name'], true>> = {
   'mode-data': true,
 }
 
-/** It is an operation of a client. */
-export function isData<T extends CommandBody>(command: T): command is T & DataCommand {
-  return Object.hasOwn(DATA, command.name)
+/** Whether the command is a client operation on data. */
+export function isDataCommand<T extends CommandBody>(command: T): command is T & DataCommand {
+  return Object.hasOwn(DATA_COMMANDS, command.name)
 }
 
 export function writesData(command: CommandBody): boolean {
-  return isData(command) && !changesNothing(wordOf(command))
+  return isDataCommand(command) && !isReadOnlyCommand(typedNameOf(command))
 }
 
-/** It checks something, or gives it a name: a lesson shows such lines only when they fail, or when the student asks for them. */
+/** Whether the line is an assertion, `let` or `mark`. Lessons hide such lines unless they fail or the student asks for them. */
 export function isBookkeeping(line: string): boolean {
   return /^(?:expect|always|let|mark)\b/.test(line)
 }
 
-/** Where nobody waits for a command any more: whether what it does may come all the same, to stand behind the reason. */
-export function leftToHappen(line: string): string {
-  return changesNothing(line) ? '' : '; it may still happen'
+/** Returns the warning to append when a command with side effects is abandoned; empty for a read-only command. */
+export function mayStillHappenSuffix(line: string): string {
+  return isReadOnlyCommand(line) ? '' : '; it may still happen'
 }
 
-/** `at 3s put x 1` is a `put` that begins later. */
-export function innermost(command: ParsedCommand): ParsedCommand {
-  return command.name === 'at' ? innermost(command.command) : command
+/** Unwraps `at`: `at 3s put x 1` is a delayed `put`. */
+export function innermostCommand(command: ParsedCommand): ParsedCommand {
+  return command.name === 'at' ? innermostCommand(command.command) : command
 }
 
-/** The same of a line as typed, which need not parse; empty for an empty line. */
-export function commandWord(line: string): string {
+/** Returns the innermost command's name from a raw line, which need not parse; empty for an empty line. */
+export function commandNameOfLine(line: string): string {
   const words = line.trim().split(/\s+/)
   let at = 0
   while (words[at] === 'at' && /^\d/.test(words[at + 1] ?? '')) at += 2
   return words[at] ?? ''
 }
 
-/** As people write it. */
-export function wordOf(command: CommandBody): string {
+/** Returns the command's name as the user types it. */
+export function typedNameOf(command: CommandBody): string {
   if (command.name === 'mode-command' || command.name === 'mode-data' || command.name === 'mode-cluster') return command.word
   return command.name === 'every-stop' ? 'every' : command.name
 }

@@ -1,16 +1,16 @@
-/** What a student's block may not say: words that change what is judged, instead of what the cluster does. */
+/** Rejects student commands that would change how the lab is marked instead of acting on the cluster. */
 import type { ParsedCommand } from '../language/ast.ts'
 import type { LabBlock } from '../language/lab-types.ts'
-import { isData, wordOf as typedWordOf } from '../language/which-command.ts'
+import { isDataCommand, typedNameOf as typedWordOf } from '../language/which-command.ts'
 
-/** Words that the key's own block uses are the student's too. */
-export interface Allowance {
-  readonly words: ReadonlySet<string>
-  /** Names that the key gives outside the student's blocks. */
-  readonly names: ReadonlySet<string>
+/** Per-block rules. A normally forbidden command is allowed if the answer key's own solution uses it. */
+export interface CommandPolicy {
+  readonly allowedCommands: ReadonlySet<string>
+  /** Variables that the answer key defines outside the todo blocks. */
+  readonly reservedVariables: ReadonlySet<string>
 }
 
-const RESERVED: Readonly<Record<string, string>> = {
+const FORBIDDEN_COMMANDS: Readonly<Record<string, string>> = {
   reset: 'the cluster, its settings and its seed are given',
   set: 'the settings are given',
   mark: 'where counting begins is given',
@@ -22,52 +22,52 @@ const RESERVED: Readonly<Record<string, string>> = {
   quit: 'the lab ends by itself',
 }
 
-/** What is wrong with the command, or null. */
-export function objection(command: ParsedCommand, allowance: Allowance): string | null {
-  const chain = chainOf(command)
-  for (const each of chain) {
-    const word = wordOf(each)
-    const why = Object.hasOwn(RESERVED, word) ? RESERVED[word] : undefined
-    if (why !== undefined && !allowance.words.has(word)) return `${word} does not belong in this block: ${why}`
-    if (each.name === 'let' && allowance.names.has(each.variable)) return `$${each.variable} is named by the lab; take another name`
-    if (wantsViolation(each) && !allowance.words.has(VIOLATION)) return 'a solution may not expect a check to fail'
+/** Returns the reason why the command is forbidden, or null if it is allowed. */
+export function policyViolation(command: ParsedCommand, policy: CommandPolicy): string | null {
+  const chain = nestedCommands(command)
+  for (const nested of chain) {
+    const word = commandKeyOf(nested)
+    const reason = Object.hasOwn(FORBIDDEN_COMMANDS, word) ? FORBIDDEN_COMMANDS[word] : undefined
+    if (reason !== undefined && !policy.allowedCommands.has(word)) return `${word} does not belong in this block: ${reason}`
+    if (nested.name === 'let' && policy.reservedVariables.has(nested.variable))
+      return `$${nested.variable} is named by the lab; take another name`
+    if (expectsViolation(nested) && !policy.allowedCommands.has(VIOLATION)) return 'a solution may not expect a check to fail'
   }
   const last = chain.at(-1) ?? command
-  // Data may go on after its block has ended: its answer is judged all the same.
-  if (command.background && !isData(last) && !allowance.words.has('&'))
+  // Data commands may outlive their block, because their results are still checked.
+  if (command.background && !isDataCommand(last) && !policy.allowedCommands.has('&'))
     return `${typedWordOf(last)} & would go on beyond this block; only data commands may`
   return null
 }
 
-/** What a block of the key uses, for `Allowance`. */
-export function wordsOf({ steps }: LabBlock): string[] {
+export function commandKeysOf({ steps }: LabBlock): string[] {
   return steps.flatMap(({ command }) => {
-    const chain = chainOf(command)
-    return [...chain.map(wordOf), ...(command.background ? ['&'] : []), ...(chain.some(wantsViolation) ? [VIOLATION] : [])]
+    const chain = nestedCommands(command)
+    return [...chain.map(commandKeyOf), ...(command.background ? ['&'] : []), ...(chain.some(expectsViolation) ? [VIOLATION] : [])]
   })
 }
 
-/** To stop is another word than to start. */
-function wordOf(command: ParsedCommand): string {
+/** `chaos` and `load` include their subcommand, so that `start` can be forbidden while `stop` is allowed. */
+function commandKeyOf(command: ParsedCommand): string {
   return command.name === 'chaos' || command.name === 'load' ? `${command.name} ${command.change.kind}` : command.name
 }
 
-export function namesOf({ steps }: LabBlock): string[] {
-  return steps.flatMap(({ command }) => chainOf(command).flatMap((each) => (each.name === 'let' ? [each.variable] : [])))
+export function variablesDefinedIn({ steps }: LabBlock): string[] {
+  return steps.flatMap(({ command }) => nestedCommands(command).flatMap((nested) => (nested.name === 'let' ? [nested.variable] : [])))
 }
 
 const VIOLATION = 'expect not'
 
-/** A lab that expects a broken promise passes by it (see `suite-checks.ts`), so a student must not be able to say so. */
-function wantsViolation(command: ParsedCommand): boolean {
+/** An expected violation makes a failed end-of-lab check count as a pass, so students must not declare one. */
+function expectsViolation(command: ParsedCommand): boolean {
   if (command.name !== 'expect' && command.name !== 'always') return false
   const { not, claim } = command.expectation
   return not && claim.kind === 'statement' && (claim.statement.kind === 'verdict' || claim.statement.kind === 'live')
 }
 
-/** `at 3s kill n1` is both. */
-function chainOf(command: ParsedCommand): readonly ParsedCommand[] {
+/** Unwraps scheduling commands: `at 3s kill n1` yields both `at` and `kill`. */
+function nestedCommands(command: ParsedCommand): readonly ParsedCommand[] {
   return 'command' in command && (command.name === 'at' || command.name === 'after' || command.name === 'every')
-    ? [command, ...chainOf(command.command)]
+    ? [command, ...nestedCommands(command.command)]
     : [command]
 }

@@ -1,38 +1,39 @@
-/** A student's blocks inside the teacher's lab: everything else comes from the key. */
+/** Inserts a student's todo blocks into the answer key. All other text comes from the key. */
 import { splitLines } from '../../markdown/lines.ts'
 import type { ExerciseFence } from './exercise-fences.ts'
-import type { Key } from './key.ts'
-import type { Place } from './types.ts'
+import type { AnswerKey } from './key.ts'
+import type { SourceLocation } from './types.ts'
 
-export interface Combined {
+export interface MergedLab {
   readonly text: string
-  /** Where each line of the text was written; the first is line 1. */
-  readonly origins: readonly Origin[]
+  /** The source location of each line of `text`. Index 0 is line 1. */
+  readonly origins: readonly LineOrigin[]
 }
 
-export interface Origin extends Place {
-  /** The todo or check in whose body the line stands; null: in none. */
+export interface LineOrigin extends SourceLocation {
+  /** The todo or check block that contains the line, or null. */
   readonly block: ExerciseFence | null
 }
 
-/** What goes into the key. */
-export interface Filling {
-  /** The student's file. */
+export interface StudentBlocks {
+  /** Path of the student's file. */
   readonly file: string
   /** The student's blocks by id; a todo without one stays empty. */
   readonly bodies: ReadonlyMap<string, ExerciseFence>
-  /** Names of todos that count for nothing: they stay empty, and nothing judges them. */
   readonly refused: ReadonlyMap<string, string>
 }
 
-/** A block must say something, if only this. */
-const NOTHING = '> # not judged'
+/** Body of a skipped check block, because an empty block does not parse. */
+const PLACEHOLDER_STEP = '> # not judged'
 
-export function combine({ source, todos, checks }: Pick<Key, 'source' | 'todos' | 'checks'>, { file, bodies, refused }: Filling): Combined {
+export function mergeIntoKey(
+  { source, todos, checks }: Pick<AnswerKey, 'source' | 'todos' | 'checks'>,
+  { file, bodies, refused }: StudentBlocks,
+): MergedLab {
   const lines = splitLines(source.text)
   const out: string[] = []
-  const origins: Origin[] = []
-  const add = (text: string, origin: Origin): void => {
+  const origins: LineOrigin[] = []
+  const add = (text: string, origin: LineOrigin): void => {
     out.push(text)
     origins.push(origin)
   }
@@ -45,19 +46,19 @@ export function combine({ source, todos, checks }: Pick<Key, 'source' | 'todos' 
     const end = fence.bodyLine + fence.body.length
     const copyBody = (from: string, body: typeof fence): void => {
       for (const [i, text] of body.body.entries()) {
-        // What a student remarks changes nothing, and who did the same runs the same text.
-        if (from === file && isRemark(text) && !isAnswer(body.body[i + 1])) continue
+        // Drop student comments, so that submissions with the same commands produce the same text.
+        if (from === file && isCommentOrBlank(text) && !isExpectedOutput(body.body[i + 1])) continue
         add(from === file ? text.replace(/^\s+(?=>)/, '') : text, { file: from, line: body.bodyLine + i, block })
       }
     }
     copyUpTo(fence.bodyLine - 1)
     at = fence.bodyLine
-    const taken = kind === 'todo' && !refused.has(name) ? bodies.get(id)?.fence : undefined
-    const place = taken === undefined ? { file: source.file, line: fence.line } : { file, line: taken.line }
-    const mark = fenceMark(taken?.body ?? fence.body)
+    const studentFence = kind === 'todo' && !refused.has(name) ? bodies.get(id)?.fence : undefined
+    const place = studentFence === undefined ? { file: source.file, line: fence.line } : { file, line: studentFence.line }
+    const mark = safeFenceMarker(studentFence?.body ?? fence.body)
     add(`${mark}${fence.info}`, { ...place, block: null })
-    if (taken !== undefined) copyBody(file, taken)
-    else if (kind === 'check' && refused.has(name)) add(NOTHING, { ...place, block })
+    if (studentFence !== undefined) copyBody(file, studentFence)
+    else if (kind === 'check' && refused.has(name)) add(PLACEHOLDER_STEP, { ...place, block })
     else if (kind === 'check') copyBody(source.file, fence)
     add(mark, { ...place, block: null })
     at = end + 1
@@ -66,17 +67,17 @@ export function combine({ source, todos, checks }: Pick<Key, 'source' | 'todos' 
   return { text: out.join('\n'), origins }
 }
 
-function isRemark(text: string): boolean {
+function isCommentOrBlank(text: string): boolean {
   return /^\s*(?:>\s*#.*)?$/.test(text)
 }
 
-/** One below a remark is a mistake, which is told. */
-function isAnswer(text = ''): boolean {
+/** A comment followed by expected output is kept, so that the parser reports the mistake. */
+function isExpectedOutput(text = ''): boolean {
   return !/^\s*(?:>|$)/.test(text)
 }
 
-/** Longer than any in the body, so that no line of a student's can end the block and go on as the teacher. */
-function fenceMark(body: readonly string[]): string {
-  const longest = body.reduce((most, line) => [...line.matchAll(/`+/g)].reduce((more, [run]) => Math.max(more, run.length), most), 2)
+/** Returns a backtick fence longer than any in the body, so that a student cannot close the block and inject lab text. */
+function safeFenceMarker(body: readonly string[]): string {
+  const longest = body.reduce((max, line) => [...line.matchAll(/`+/g)].reduce((more, [run]) => Math.max(more, run.length), max), 2)
   return '`'.repeat(longest + 1)
 }

@@ -1,27 +1,31 @@
-/** So many at once as the machine bears: one fewer after each that it disturbed, one more while it is calm and has time to spare. */
-import type { Room } from './room.ts'
+/** Runs tasks with adaptive concurrency. The limit drops by one after each disturbed task, and rises while the host has idle CPU. */
+import type { ConcurrencyLimits } from './room.ts'
 
-/** `work` answers whether the machine left it in peace. */
-export async function inCrowd<T>(items: readonly T[], room: Omit<Room, 'few'>, work: (item: T) => Promise<boolean>): Promise<void> {
-  let allowed = room.sure
-  let look: Promise<void> | null = null
+/** `work` resolves to false if host load disturbed the task. */
+export async function forEachAdaptively<T>(
+  items: readonly T[],
+  limits: Omit<ConcurrencyLimits, 'low'>,
+  work: (item: T) => Promise<boolean>,
+): Promise<void> {
+  let concurrency = limits.initial
+  let idleProbe: Promise<void> | null = null
   const running = new Set<Promise<void>>()
   const start = (item: T): void => {
-    const one = work(item).then((calm) => {
-      if (!calm) allowed = Math.max(1, allowed - 1)
-      else if (allowed < room.sure) allowed++
-      running.delete(one)
+    const task = work(item).then((wasUndisturbed) => {
+      if (!wasUndisturbed) concurrency = Math.max(1, concurrency - 1)
+      else if (concurrency < limits.initial) concurrency++
+      running.delete(task)
     })
-    running.add(one)
+    running.add(task)
   }
-  const lookForMore = async (): Promise<void> => {
-    if (await room.isIdle()) allowed++
-    look = null
+  const probeIdle = async (): Promise<void> => {
+    if (await limits.isIdle()) concurrency++
+    idleProbe = null
   }
   for (const item of items) {
-    while (running.size >= allowed) {
-      if (allowed >= room.sure && allowed < room.most) look ??= lookForMore()
-      await Promise.race(look === null ? running : [...running, look])
+    while (running.size >= concurrency) {
+      if (concurrency >= limits.initial && concurrency < limits.max) idleProbe ??= probeIdle()
+      await Promise.race(idleProbe === null ? running : [...running, idleProbe])
     }
     start(item)
   }

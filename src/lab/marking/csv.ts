@@ -1,9 +1,9 @@
-/** Marks as comma-separated values (RFC 4180), for programs, and for spreadsheets that must not take a student's text for anything else. */
+/** Formats marks as CSV (RFC 4180), escaping student text so that spreadsheets do not interpret it as a formula or number. */
 import { escapeControls } from '../../machine/control-characters.ts'
 import type { MarkRow } from './types.ts'
 
-/** Programs go by their order: new ones come last. */
-export const COLUMNS = [
+/** Scripts depend on the column order, so new columns go last. */
+export const MARK_COLUMNS = [
   'student',
   'block',
   'points',
@@ -19,64 +19,70 @@ export const COLUMNS = [
 
 export const SEPARATORS = { comma: ',', semicolon: ';', tab: '\t' } as const
 
-export type Separator = (typeof SEPARATORS)[keyof typeof SEPARATORS]
+export type CsvSeparator = (typeof SEPARATORS)[keyof typeof SEPARATORS]
 
-export interface CsvShape {
-  readonly separator: Separator
-  /** Opens as it is in Excel: with a byte-order mark, or accents are lost, and with names such as 007 as text. Other programs stumble over both. */
+export interface CsvDialect {
+  readonly separator: CsvSeparator
+  /**
+   * Whether to write for Excel: a byte-order mark to preserve accents, and `="007"` to keep such names as text. Both confuse other
+   * programs.
+   */
   readonly excel: boolean
 }
 
-const USUAL: CsvShape = { separator: ',', excel: false }
+const DEFAULT_DIALECT: CsvDialect = { separator: ',', excel: false }
 
-export function toCsv(rows: readonly MarkRow[], shape: CsvShape = USUAL): string {
+export function toCsv(rows: readonly MarkRow[], dialect: CsvDialect = DEFAULT_DIALECT): string {
   return (
-    headOf(shape) +
-    linesOf(
+    formatCsvHeader(dialect) +
+    formatCsvRows(
       rows.map((row) => ({ handin: 1, ...row })),
-      shape,
+      dialect,
     )
   )
 }
 
-export function headOf({ separator, excel }: CsvShape, columns: readonly string[] = COLUMNS, sepLine = false): string {
-  return `${excel ? '\ufeff' : ''}${sepLine ? `sep=${separator}\r\n` : ''}${lineOf(columns, separator)}`
+export function formatCsvHeader({ separator, excel }: CsvDialect, columns: readonly string[] = MARK_COLUMNS, sepLine = false): string {
+  return `${excel ? '\ufeff' : ''}${sepLine ? `sep=${separator}\r\n` : ''}${formatCsvLine(columns, separator)}`
 }
 
-/** `columns`: those of the file; ones that are not ours stay empty. */
-export function linesOf(rows: readonly MarkRow[], { separator, excel }: CsvShape, columns: readonly string[] = COLUMNS): string {
-  return rows.map((row) => lineOf(cellsOf(row, columns, excel), separator)).join('')
+/** `columns` is the file's header. Columns that the teacher added are left empty. */
+export function formatCsvRows(
+  rows: readonly MarkRow[],
+  { separator, excel }: CsvDialect,
+  columns: readonly string[] = MARK_COLUMNS,
+): string {
+  return rows.map((row) => formatCsvLine(markRowCells(row, columns, excel), separator)).join('')
 }
 
-/** As text in a cell, before it is quoted for the file. */
-export function cellsOf(row: MarkRow, columns: readonly string[], excel: boolean): readonly string[] {
+/** Returns a row's cell values, before CSV quoting. */
+export function markRowCells(row: MarkRow, columns: readonly string[], excel: boolean): readonly string[] {
   return columns.map((name) => {
-    const column = COLUMNS.find((one) => one === name)
+    const column = MARK_COLUMNS.find((one) => one === name)
     const value = column === undefined ? null : row[column]
-    return cell(escapeControls(String(value ?? '')), excel && typeof value === 'string')
+    return escapeCell(escapeControls(String(value ?? '')), excel && typeof value === 'string')
   })
 }
 
-export function lineOf(cells: readonly string[], separator: Separator): string {
-  return `${cells.map((text) => (/[",;\r\n\t]|^\s|\s$/.test(text) ? quoted(text) : text)).join(separator)}\r\n`
+export function formatCsvLine(cells: readonly string[], separator: CsvSeparator): string {
+  return `${cells.map((text) => (/[",;\r\n\t]|^\s|\s$/.test(text) ? quoteCell(text) : text)).join(separator)}\r\n`
 }
 
-/** Excel makes a number of 007, and a date of 3-4, 1/2 or mar1. */
-const CONVERTED = /^(?:[\d.,]|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\W*\d|(?:true|false)$)/i
-/** The longest text in a formula. */
-const LONGEST = 255
+/** Matches text that Excel would convert: 007 to a number; 3-4, 1/2 or mar1 to a date. */
+const EXCEL_AUTO_CONVERTED = /^(?:[\d.,]|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\W*\d|(?:true|false)$)/i
+/** Excel's limit for a string literal in a formula. */
+const MAX_FORMULA_TEXT_LENGTH = 255
 
-/** An apostrophe makes text of what a spreadsheet would compute. */
-function cell(text: string, isText: boolean): string {
-  if (isText && CONVERTED.test(text) && text.length <= LONGEST) return `=${quoted(text)}`
+/** Prevents formula injection with a leading apostrophe, and Excel's auto-conversion with `="…"`. */
+function escapeCell(text: string, isText: boolean): string {
+  if (isText && EXCEL_AUTO_CONVERTED.test(text) && text.length <= MAX_FORMULA_TEXT_LENGTH) return `=${quoteCell(text)}`
   return /^[\s'"]*[=+\-@＝＋－＠]/.test(text) ? `'${text}` : text
 }
 
-/** The text of a cell that was written for Excel, or was not. */
-export function plainCell(text: string): string {
+export function unwrapExcelCell(text: string): string {
   return /^="(.*)"$/s.exec(text)?.[1]?.replaceAll('""', '"') ?? text
 }
 
-function quoted(text: string): string {
+function quoteCell(text: string): string {
   return `"${text.replaceAll('"', '""')}"`
 }

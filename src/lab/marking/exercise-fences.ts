@@ -1,20 +1,20 @@
-/** The blocks of a Markdown text that belong to a student, and those that judge them. */
+/** Finds the `lab todo` blocks (filled in by students) and the `lab check` blocks (which score them) in Markdown. */
 import { type Fence, readMarkdown } from '../language/markdown.ts'
 
 export interface ExerciseFence {
   readonly kind: 'todo' | 'check'
   readonly name: string
-  /** Tells blocks of one name for different modes apart. */
+  /** The name, prefixed with the mode if the block is specific to one. */
   readonly id: string
-  /** A check that only the teacher's file has. */
+  /** Whether the check is omitted from the handout. */
   readonly hidden: boolean
   readonly fence: Fence
 }
 
-/** In the order of the text. The name is empty where none stands. */
+/** Returns the blocks in document order. An unnamed block has an empty name. */
 export function exerciseFences(text: string): ExerciseFence[] {
   return readMarkdown(text).flatMap((piece) => {
-    const found = piece.kind === 'fence' ? exerciseOf(piece) : null
+    const found = piece.kind === 'fence' ? parseExerciseFence(piece) : null
     return found === null ? [] : [found]
   })
 }
@@ -23,8 +23,7 @@ export function todoFences(text: string): ExerciseFence[] {
   return exerciseFences(text).filter(({ kind }) => kind === 'todo')
 }
 
-/** Null for every other block. */
-export function exerciseOf(fence: Fence): ExerciseFence | null {
+export function parseExerciseFence(fence: Fence): ExerciseFence | null {
   const [lab, ...words] = fence.info.split(/\s+/)
   if (lab !== 'lab') return null
   const mode = words[0] === 'todo' || words[0] === 'check' ? null : (words.shift() ?? null)

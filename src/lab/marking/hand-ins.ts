@@ -1,42 +1,42 @@
-/** The hand-ins of one student: which rows belong together, and which came first. */
+/** Groups one student's CSV rows into hand-ins (successive submissions), and orders them. */
 
 export interface HandIn<Row> {
-  /** The same in every table that has this hand-in. */
+  /** Identifies the hand-in across tables. */
   readonly id: string
-  /** From 1. */
+  /** Sequence number, starting at 1. */
   readonly number: number
   readonly rows: readonly Row[]
 }
 
-export interface RowFacts {
+export interface HandInFields {
   readonly work: string
   readonly block: string
-  /** As it stands in the table; may be empty. */
+  /** The raw `handin` cell, which may be empty. */
   readonly handin: string
-  /** All that the row says, for rows without a `work`. */
+  /** The row's full contents, which identify a row without a `work` hash. */
   readonly content: string
 }
 
-/** Of one table, oldest first. A number that is written stays, so a teacher may sort the table, or correct the order. */
-export function handInsOf<Row>(rows: readonly Row[], factsOf: (row: Row) => RowFacts): readonly HandIn<Row>[] {
+/** Groups the rows of one table, oldest hand-in first. Existing numbers are kept, so a teacher may sort the table or correct the order. */
+export function groupHandIns<Row>(rows: readonly Row[], fieldsOf: (row: Row) => HandInFields): readonly HandIn<Row>[] {
   const groups = new Map<string, { readonly work: string; readonly written: number; readonly rows: Row[] }>()
-  const blocks = counter()
+  const countBlocks = occurrenceCounter()
   for (const row of rows) {
-    const { work, block, handin } = factsOf(row)
+    const { work, block, handin } = fieldsOf(row)
     const written = /^[1-9]\d{0,5}$/.test(handin) ? Number(handin) : Number.MAX_SAFE_INTEGER
-    // Without a `work`, a block that comes again belongs to the next hand-in.
-    const key = work !== '' ? work : `${written} ${blocks(`${written} ${block}`)}`
+    // Without a `work` hash, a repeated block name starts the next hand-in.
+    const key = work !== '' ? work : `${written} ${countBlocks(`${written} ${block}`)}`
     const group = groups.get(key) ?? { work, written, rows: [] }
     group.rows.push(row)
     groups.set(key, group)
   }
-  const alike = counter()
+  const countDuplicates = occurrenceCounter()
   const sorted = [...groups.values()].sort((a, b) => a.written - b.written)
-  return numbered(
+  return renumber(
     sorted.map(({ work, written, rows: own }) => {
-      const content = JSON.stringify(own.map((row) => factsOf(row).content).sort())
+      const content = JSON.stringify(own.map((row) => fieldsOf(row).content).sort())
       return {
-        id: work !== '' ? work : `${content} ${alike(content)}`,
+        id: work !== '' ? work : `${content} ${countDuplicates(content)}`,
         number: written === Number.MAX_SAFE_INTEGER ? 1 : written,
         rows: own,
       }
@@ -44,33 +44,31 @@ export function handInsOf<Row>(rows: readonly Row[], factsOf: (row: Row) => RowF
   )
 }
 
-/** Of two tables. One that only `theirs` has is the newest, unless `theirs` has it before one that both have. */
+/** Merges the hand-ins of two tables. A hand-in found only in `theirs` goes last, unless it precedes a shared one there. */
 export function mergeHandIns<Row>(
   ours: readonly HandIn<Row>[],
   theirs: readonly HandIn<Row>[],
   mergeRows: (ours: readonly Row[], theirs: readonly Row[]) => readonly Row[],
 ): readonly HandIn<Row>[] {
-  const all = ours.map((one) => ({ ...one, rows: mergeRows(one.rows, theirs.find(({ id }) => id === one.id)?.rows ?? []) }))
-  for (const [at, one] of theirs.entries()) {
-    if (all.some(({ id }) => id === one.id)) continue
+  const all = ours.map((handIn) => ({ ...handIn, rows: mergeRows(handIn.rows, theirs.find(({ id }) => id === handIn.id)?.rows ?? []) }))
+  for (const [at, handIn] of theirs.entries()) {
+    if (all.some(({ id }) => id === handIn.id)) continue
     const later = new Set(theirs.slice(at + 1).map(({ id }) => id))
     const next = all.findIndex(({ id }) => later.has(id))
-    all.splice(next < 0 ? all.length : next, 0, one)
+    all.splice(next < 0 ? all.length : next, 0, handIn)
   }
-  return numbered(all)
+  return renumber(all)
 }
 
-/** Each number is higher than the one before. */
-function numbered<Row>(handIns: readonly HandIn<Row>[]): readonly HandIn<Row>[] {
+function renumber<Row>(handIns: readonly HandIn<Row>[]): readonly HandIn<Row>[] {
   let last = 0
-  return handIns.map((one) => {
-    last = Math.max(last + 1, one.number)
-    return { ...one, number: last }
+  return handIns.map((handIn) => {
+    last = Math.max(last + 1, handIn.number)
+    return { ...handIn, number: last }
   })
 }
 
-/** Answers how often it has been given this key. */
-function counter(): (key: string) => number {
+function occurrenceCounter(): (key: string) => number {
   const counts = new Map<string, number>()
   return (key) => {
     const count = (counts.get(key) ?? 0) + 1

@@ -1,9 +1,9 @@
-/** One table of marks from those of several machines, each of which marked a part of the students. */
-import { type Gaps, gapsOf } from '../../machine/shard-gaps.ts'
+/** Merges the marks tables of several machines, each of which marked one CI slice of the class. */
+import { findSliceGaps, type SliceGaps } from '../../machine/shard-gaps.ts'
 import { UsageError } from '../usage-error.ts'
 import { MarksTable } from './marks-table.ts'
 
-export interface JoinedMarks extends Gaps {
+export interface JoinedMarks extends SliceGaps {
   readonly text: string
   readonly students: number
 }
@@ -13,35 +13,38 @@ interface TableFile {
   readonly text: string
 }
 
-/** By student. `there`: what stands where the result goes; it is continued. Throws UsageError for what is no table of marks. */
-export function joinMarks(files: readonly TableFile[], there: TableFile | null = null): JoinedMarks {
-  const parts = files.map(tableOf)
-  const given = parts.map(({ file, table }) => ({ file, shards: table.shards }))
-  const gaps = gapsOf('the marks', given)
-  const tables = there === null || there.text.trim() === '' ? parts : [tableOf(there), ...parts]
+/**
+ * Rows are sorted by student. `existing` is the current output file, whose rows are kept. Throws UsageError for a file that is not a marks
+ * table.
+ */
+export function joinMarks(files: readonly TableFile[], existing: TableFile | null = null): JoinedMarks {
+  const sliceTables = files.map(parseTable)
+  const slicesByFile = sliceTables.map(({ file, table }) => ({ file, shards: table.shards }))
+  const gaps = findSliceGaps('the marks', slicesByFile)
+  const tables = existing === null || existing.text.trim() === '' ? sliceTables : [parseTable(existing), ...sliceTables]
   const [first, ...others] = tables
   if (first === undefined) return { text: '', students: 0, ...gaps }
-  if (first === parts[0]) first.table.standardise()
+  if (first === sliceTables[0]) first.table.standardise()
   const counts = tables.map(({ table }) => table.handInCounts)
   const notes = [...gaps.notes]
   for (const { file, table } of others) {
-    const differing = first.table.take(table)
+    const differing = first.table.merge(table)
     if (differing.length > 0)
       notes.push(
         `${file} has other points for the same work of ${differing.join(', ')}. The earlier points stay. To use the new ones, give them first and name a new file after --csv`,
       )
   }
-  // Only a table that has all hand-ins of a student knows their order.
+  // The order of a student's hand-ins is certain only if one table contains all of them.
   for (const [student, count] of first.table.handInCounts) {
     if (!counts.some((one) => one.get(student) === count))
       notes.push(`${student} has hand-ins in different tables. They are numbered in the order of the files: check the column handin`)
   }
-  // A table that lacks a part says so to the next join too.
-  first.table.shards = gaps.missing.length === 0 ? [] : given.flatMap(({ shards }) => shards)
+  // An incomplete result keeps its slice columns, so that the next join also detects the gap.
+  first.table.shards = gaps.missing.length === 0 ? [] : slicesByFile.flatMap(({ shards }) => shards)
   return { text: first.table.text(), students: first.table.students, missing: gaps.missing, notes }
 }
 
-function tableOf({ file, text }: TableFile): { readonly file: string; readonly table: MarksTable } {
+function parseTable({ file, text }: TableFile): { readonly file: string; readonly table: MarksTable } {
   if (text.trim() === '') throw new UsageError(`${file} is empty`)
   return { file, table: new MarksTable(file, text, { separator: ',', excel: false }) }
 }

@@ -1,121 +1,123 @@
-/** Every student's blocks in the teacher's lab, several at once: the engine behind `splitbrain mark`. */
+/** The engine behind `splitbrain mark`: runs each student's blocks inside the answer key, several students at a time. */
 import { realpathSync } from 'node:fs'
-import { type Shard, shardOf } from '../../machine/shard.ts'
-import { exit, strongestExit } from '../../report/outcome.ts'
-import { optionsOf } from '../suites/run-labs.ts'
+import { type CiSlice, ciSliceOf } from '../../machine/shard.ts'
+import { combineExitCodes, exit } from '../../report/outcome.ts'
+import { runOptionsForLab } from '../suites/run-labs.ts'
 import { UsageError } from '../usage-error.ts'
-import { readKey } from './key.ts'
-import { runOnce } from './one-run.ts'
-import { type Paper, pilesOf, readPaper } from './paper.ts'
-import { inPasses } from './passes.ts'
-import { type Marked, Pile } from './pile.ts'
-import { roomFor } from './room.ts'
-import { RunProcesses } from './run-processes.ts'
-import { findSolutions } from './solutions.ts'
+import { readAnswerKey } from './key.ts'
+import { runSubmission } from './one-run.ts'
+import { groupIdentical, type ParsedSubmission, parseSubmission } from './paper.ts'
+import { markInPasses } from './passes.ts'
+import { type MarkedSubmission, SubmissionGroup } from './pile.ts'
+import { concurrencyLimitsFor } from './room.ts'
+import { RunnerPool } from './run-processes.ts'
+import { findSubmissions } from './solutions.ts'
 import type { MarkRow } from './types.ts'
 
 export interface MarkRequest {
-  /** Files, and folders of them. */
+  /** Submission files, or folders that contain them. */
   readonly solutions: readonly string[]
   readonly key: string
-  /** Seeds from the name of each solution's file on; else from the key's on, the same for all. */
+  /** Whether the first seed is derived from the submission's file name. Otherwise all students get the key's seeds. */
   readonly seedFromName: boolean
-  /** Each solution runs under so many seeds; as many as it needs if left out. */
+  /** Number of seeds per submission. By default, only as many as are needed. */
   readonly seeds?: number
-  /** Students at once; null: as many as the machine has room for. */
+  /** Number of students marked concurrently, or null to adapt to the host. */
   readonly jobs: number | null
   readonly patience: number
-  /** What is going to be written; must be none of the files above. Null: nothing. */
+  /** The output file, which must not be one of the inputs. Null for standard output. */
   readonly csv: string | null
-  /** `MarkRow.work` of what was marked before: nobody marks it again. */
+  /** The `MarkRow.work` hashes of submissions that are already marked and are skipped. */
   readonly marked?: ReadonlySet<string>
-  /** Only this part of the solutions. */
-  readonly shard?: Shard
-  /** Run folders are made below it; the working directory if left out. */
+  /** Mark only this CI slice of the submissions. */
+  readonly shard?: CiSlice
+  /** The parent folder for run folders. Defaults to the working directory. */
   readonly baseDir?: string
 }
 
 export interface StudentMarked {
   readonly student: string
   readonly rows: readonly MarkRow[]
-  /** What went wrong by itself, and costs nobody points. */
+  /** Environment problems that occurred. They do not cost points. */
   readonly incidents: readonly string[]
-  /** The command lines that run it again, one a mode. */
-  readonly again: readonly string[]
+  /** Commands that reproduce the run, one per mode. */
+  readonly reproduceCommands: readonly string[]
   readonly ms: number
 }
 
 export interface MarkResult {
-  /** By student, in the order of the solutions. */
+  /** Rows grouped by student, in submission order. */
   readonly rows: readonly MarkRow[]
   readonly students: number
-  /** Students who were left out since they were marked before. */
-  readonly before?: number
-  /** 0 however low the marks are; 3 where the machine failed, 130 if interrupted. */
+  readonly alreadyMarked?: number
+  /** Exit code: 0 regardless of the marks, 3 after a host failure, 130 if interrupted. */
   readonly code: number
   readonly ms: number
 }
 
-/** Rejects with UsageError before anything starts if the key is no good or a path leads nowhere. `begins`: whose turn it is, of how many. */
+/**
+ * Rejects with UsageError before anything starts if the key is invalid or a path is missing. `onStart` receives each student's name and the
+ * total count.
+ */
 export async function markLabs(
   request: MarkRequest,
   report: (event: StudentMarked) => void,
   signal: AbortSignal,
-  begins: (student: string, of: number) => void = () => {},
+  onStart: (student: string, of: number) => void = () => {},
 ): Promise<MarkResult> {
   const startedMs = performance.now()
-  const key = readKey(request.key)
-  const solutions = findSolutions(request.solutions, key.source.file)
-  if (request.csv !== null) refuseOverwriting(request.csv, [key.source.file, ...solutions.map(({ path }) => path)])
-  for (const labRun of key.source.lab.runs) optionsOf({ source: key.source, labRun }, { ...request, seed: '0' })
-  const mine = partOf(
-    solutions.map((solution) => readPaper(key, solution, request)),
+  const key = readAnswerKey(request.key)
+  const solutions = findSubmissions(request.solutions, key.source.file)
+  if (request.csv !== null) rejectOverwrite(request.csv, [key.source.file, ...solutions.map(({ path }) => path)])
+  for (const labRun of key.source.lab.runs) runOptionsForLab({ source: key.source, labRun }, { ...request, seed: '0' })
+  const inSlice = submissionsInSlice(
+    solutions.map((solution) => parseSubmission(key, solution, request)),
     request.shard,
   )
-  const papers = mine.filter(({ work }) => request.marked?.has(work) !== true)
-  const marked = new Map<Paper, Marked>()
-  const finish = (pile: Pile): void => {
-    for (const paper of pile.papers) {
-      const one = pile.resultOf(paper)
-      marked.set(paper, one)
+  const submissions = inSlice.filter(({ work }) => request.marked?.has(work) !== true)
+  const marked = new Map<ParsedSubmission, MarkedSubmission>()
+  const finish = (group: SubmissionGroup): void => {
+    for (const submission of group.submissions) {
+      const one = group.resultOf(submission)
+      marked.set(submission, one)
       report(one)
     }
   }
 
-  const processes = new RunProcesses()
-  const run = request.jobs === 1 ? runOnce : processes.runOnce
-  const piles = pilesOf(papers).map((alike) => new Pile(key, alike, request, run, signal))
-  const begin = (pile: Pile): void => {
-    for (const { solution } of pile.papers) begins(solution.student, papers.length)
+  const processes = new RunnerPool()
+  const run = request.jobs === 1 ? runSubmission : processes.runOnce
+  const groups = groupIdentical(submissions).map((identical) => new SubmissionGroup(key, identical, request, run, signal))
+  const begin = (group: SubmissionGroup): void => {
+    for (const { solution } of group.submissions) onStart(solution.student, submissions.length)
   }
   try {
-    await inPasses(piles, roomFor(request.jobs), { begin, finish })
+    await markInPasses(groups, concurrencyLimitsFor(request.jobs), { begin, finish })
   } finally {
     await processes.close()
   }
-  const results = papers.flatMap((paper) => marked.get(paper) ?? [])
+  const results = submissions.flatMap((submission) => marked.get(submission) ?? [])
   return {
     rows: results.flatMap(({ rows }) => rows),
-    students: papers.length,
-    before: mine.length - papers.length,
-    code: signal.aborted ? exit.interrupted : strongestExit(results.map(({ code }) => code)),
+    students: submissions.length,
+    alreadyMarked: inSlice.length - submissions.length,
+    code: signal.aborted ? exit.interrupted : combineExitCodes(results.map(({ code }) => code)),
     ms: performance.now() - startedMs,
   }
 }
 
-/** Who handed in the same commands is marked on the same machine: they run once for all, and earn the same. In the order of the solutions. */
-export function partOf(papers: readonly Paper[], shard: Shard | undefined): readonly Paper[] {
-  const part = new Set(shardOf(pilesOf(papers), shard).flat())
-  return papers.filter((paper) => part.has(paper))
+/** Selects a CI slice, in submission order. Identical submissions stay in the same slice, so they run once and earn the same points. */
+export function submissionsInSlice(submissions: readonly ParsedSubmission[], shard: CiSlice | undefined): readonly ParsedSubmission[] {
+  const slice = new Set(ciSliceOf(groupIdentical(submissions), shard).flat())
+  return submissions.filter((submission) => slice.has(submission))
 }
 
-/** A slip of the hand must not cost a student's work. */
-function refuseOverwriting(csv: string, inputs: readonly string[]): void {
-  const target = realOf(csv)
-  if (target !== null && inputs.some((input) => realOf(input) === target)) throw new UsageError(`--csv would overwrite ${csv}`)
+/** Prevents a mistyped `--csv` from overwriting a submission or the key. */
+function rejectOverwrite(csv: string, inputs: readonly string[]): void {
+  const target = realPathOrNull(csv)
+  if (target !== null && inputs.some((input) => realPathOrNull(input) === target)) throw new UsageError(`--csv would overwrite ${csv}`)
 }
 
-function realOf(path: string): string | null {
+function realPathOrNull(path: string): string | null {
   try {
     return realpathSync(path)
   } catch {

@@ -1,198 +1,198 @@
-/** The table of marks as it stands in a file, which a second marking continues: nothing that is there is lost. */
-import { COLUMNS, type CsvShape, cellsOf, headOf, lineOf, plainCell } from './csv.ts'
-import { type HandIn, handInsOf, mergeHandIns } from './hand-ins.ts'
-import { REQUIRED, readCsv, SHARD_COLUMN } from './read-csv.ts'
+/** In-memory model of the marks CSV. A later marking run extends the table without losing existing rows or columns. */
+import { type CsvDialect, formatCsvHeader, formatCsvLine, MARK_COLUMNS, markRowCells, unwrapExcelCell } from './csv.ts'
+import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
+import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './read-csv.ts'
 import type { MarkRow } from './types.ts'
 
 type Cells = readonly string[]
 
 export class MarksTable {
-  readonly shape: CsvShape
-  /** A teacher may have added some. */
+  readonly dialect: CsvDialect
+  /** Column names, including any that the teacher added. */
   #columns: readonly string[]
-  #before: readonly Cells[]
+  #existingRows: readonly Cells[]
   readonly #added: { readonly student: string; readonly cells: Cells }[] = []
-  #incomplete: boolean
+  #needsRewrite: boolean
   #hasSepLine: boolean
 
-  /** `text`: what stands in the file, empty for a new one. Throws UsageError for what is no table of marks. */
-  constructor(file: string, text: string, shape: CsvShape) {
-    const bare = text.replace(/^\ufeff/, '')
-    const table = bare.trim() === '' ? null : readCsv(file, bare)
+  /** `text` is the file's contents, or empty for a new file. Throws UsageError if it is not a marks table. */
+  constructor(file: string, text: string, dialect: CsvDialect) {
+    const withoutBom = text.replace(/^\ufeff/, '')
+    const table = withoutBom.trim() === '' ? null : parseMarksCsv(file, withoutBom)
     const { head = [], rows = [] } = table ?? {}
-    this.shape = table === null ? shape : { separator: table.separator, excel: text !== bare }
+    this.dialect = table === null ? dialect : { separator: table.separator, excel: text !== withoutBom }
     this.#hasSepLine = table?.hasSepLine === true
-    const missing = COLUMNS.filter((name) => !head.includes(name))
-    // A teacher's note behind the last name of the head keeps its place: new columns come after it.
+    const missing = MARK_COLUMNS.filter((name) => !head.includes(name))
+    // Cells beyond the last header column (a teacher's notes) keep their position, and new columns go after them.
     const width = rows.reduce((most, cells) => Math.max(most, cells.findLastIndex((cell) => cell !== '') + 1), head.length)
     this.#columns = [...Array.from({ length: width }, (_, at) => head[at] ?? ''), ...missing]
     const filled = rows.filter((cells) => cells.some((cell) => cell.trim() !== ''))
-    this.#before = filled
+    this.#existingRows = filled
     const numbers = new Map(
       [...this.#handIns().values()].flat().flatMap(({ number, rows: own }) => own.map((cells) => [cells, number] as const)),
     )
-    this.#before = filled.map((cells) => this.#numbered(cells, numbers.get(cells) ?? 1))
-    this.#incomplete = missing.length > 0 || !text.endsWith('\n')
+    this.#existingRows = filled.map((cells) => this.#withHandInNumber(cells, numbers.get(cells) ?? 1))
+    this.#needsRewrite = missing.length > 0 || !text.endsWith('\n')
   }
 
-  /** The file has to be written anew before rows can be added: it lacks columns, or an end of line. */
-  get incomplete(): boolean {
-    return this.#incomplete
+  /** Whether the file must be rewritten before rows can be appended, because its columns changed or it lacks a final newline. */
+  get needsRewrite(): boolean {
+    return this.#needsRewrite
   }
 
-  /** The parts of a class that were marked into it, as in `2/5`. */
+  /** The CI slices that the table covers, such as `2/5`. */
   get shards(): readonly string[] {
-    return this.#columns.flatMap((name) => SHARD_COLUMN.exec(name)?.[1] ?? [])
+    return this.#columns.flatMap((name) => CI_SLICE_COLUMN.exec(name)?.[1] ?? [])
   }
 
-  /** Before rows are added. A column in which somebody wrote stays. */
+  /** Must be set before rows are added. An obsolete slice column is kept if it has any content. */
   set shards(shards: readonly string[]) {
     const wanted = new Set(shards.map((shard) => `shard ${shard}`))
-    const stays = this.#columns.map(
-      (name, at) => !SHARD_COLUMN.test(name) || wanted.has(name) || this.#before.some((cells) => (cells[at] ?? '') !== ''),
+    const keepColumn = this.#columns.map(
+      (name, at) => !CI_SLICE_COLUMN.test(name) || wanted.has(name) || this.#existingRows.some((cells) => (cells[at] ?? '') !== ''),
     )
     const fresh = [...wanted].filter((name) => !this.#columns.includes(name))
-    this.#incomplete ||= fresh.length > 0 || stays.includes(false)
-    this.#before = this.#before.map((cells) => cells.filter((_, at) => stays[at]))
-    this.#columns = [...this.#columns.filter((_, at) => stays[at]), ...fresh]
+    this.#needsRewrite ||= fresh.length > 0 || keepColumn.includes(false)
+    this.#existingRows = this.#existingRows.map((cells) => cells.filter((_, at) => keepColumn[at]))
+    this.#columns = [...this.#columns.filter((_, at) => keepColumn[at]), ...fresh]
   }
 
-  /** For a new file, before rows are added: no `sep=` line, and our columns first and in their order, which programs go by. */
+  /** Drops the `sep=` line and puts the standard columns first, in the order that scripts expect. Call before adding rows to a new file. */
   standardise(): void {
     this.#hasSepLine = false
-    if (REQUIRED.every((name, at) => this.#columns[at] === name)) return
-    const ours = COLUMNS.map((name) => this.#columns.indexOf(name))
+    if (REQUIRED_COLUMNS.every((name, at) => this.#columns[at] === name)) return
+    const ours = MARK_COLUMNS.map((name) => this.#columns.indexOf(name))
     const order = [...ours, ...[...this.#columns.keys()].filter((at) => !ours.includes(at))]
     const arranged = (cells: Cells): Cells => order.map((at) => cells[at] ?? '')
-    this.#before = this.#before.map(arranged)
+    this.#existingRows = this.#existingRows.map(arranged)
     this.#columns = arranged(this.#columns)
   }
 
-  /** By student. */
   get handInCounts(): ReadonlyMap<string, number> {
     return new Map([...this.#handIns()].map(([student, handIns]) => [student, handIns.length]))
   }
 
-  /** `MarkRow.work` of those who need not be marked again. */
+  /** The `MarkRow.work` hashes of fully marked submissions. */
   get marked(): ReadonlySet<string> {
-    const works = this.#before.map((cells) => ({ work: this.#cell(cells, 'work'), open: this.#isOpen(cells) }))
+    const works = this.#existingRows.map((cells) => ({ work: this.#cell(cells, 'work'), open: this.#isUnmarked(cells) }))
     const open = new Set(works.flatMap((one) => (one.open ? [one.work] : [])))
     return new Set(works.flatMap(({ work }) => (work === '' || open.has(work) ? [] : [work])))
   }
 
-  /** A row that a teacher added, such as a total, stays in the table but is no student. */
+  /** Number of students. Rows that the teacher added, such as a total, are not counted. */
   get students(): number {
-    const marks = this.#before.filter((cells) => this.#cell(cells, 'block') !== '' || this.#cell(cells, 'work') !== '')
+    const marks = this.#existingRows.filter((cells) => this.#cell(cells, 'block') !== '' || this.#cell(cells, 'work') !== '')
     return new Set(marks.map((cells) => this.#cell(cells, 'student'))).size
   }
 
   /**
-   * What stands in another table too, by student. Both may have begun as copies of one table, and a block of one work has one row: ours, unless it is
-   * "not marked". Answers the students for whom the other table has other points in such a row.
+   * Merges another table, which may overlap with this one. Each block of a submission keeps one row: ours, unless it is "not marked".
+   * Returns the students whose points conflict.
    */
-  take(other: MarksTable): readonly string[] {
+  merge(other: MarksTable): readonly string[] {
     this.#columns = [...this.#columns, ...other.#columns.filter((name) => !this.#columns.includes(name))]
     const ours = this.#handIns()
-    const theirs = this.#handIns(other.#before.map((cells) => this.#columns.map((name) => cells[other.#columns.indexOf(name)] ?? '')))
+    const theirs = this.#handIns(other.#existingRows.map((cells) => this.#columns.map((name) => cells[other.#columns.indexOf(name)] ?? '')))
     const differing = new Set<string>()
     const mergeRows = (kept: readonly Cells[], offered: readonly Cells[]): readonly Cells[] => {
       const rows = [...kept]
       for (const cells of offered) {
         const at = rows.findIndex((one) => this.#cell(one, 'block') === this.#cell(cells, 'block'))
-        const known = rows[at]
-        if (known === undefined) rows.push(cells)
-        else if (this.#isOpen(cells)) continue
-        else if (this.#isOpen(known))
-          rows[at] = cells.map((cell, column) => (COLUMNS.some((name) => name === this.#columns[column]) ? cell : known[column] || cell))
-        else if (this.#cell(known, 'points') !== this.#cell(cells, 'points')) differing.add(this.#cell(cells, 'student'))
+        const current = rows[at]
+        if (current === undefined) rows.push(cells)
+        else if (this.#isUnmarked(cells)) continue
+        else if (this.#isUnmarked(current))
+          rows[at] = cells.map((cell, column) =>
+            MARK_COLUMNS.some((name) => name === this.#columns[column]) ? cell : current[column] || cell,
+          )
+        else if (this.#cell(current, 'points') !== this.#cell(cells, 'points')) differing.add(this.#cell(cells, 'student'))
       }
       return rows
     }
-    this.#before = [...new Set([...ours.keys(), ...theirs.keys()])]
+    this.#existingRows = [...new Set([...ours.keys(), ...theirs.keys()])]
       .sort((a, b) => a.localeCompare(b, 'en'))
       .flatMap((student) => mergeHandIns(ours.get(student) ?? [], theirs.get(student) ?? [], mergeRows))
-      .flatMap(({ number, rows }) => rows.map((cells) => this.#numbered(cells, number)))
+      .flatMap(({ number, rows }) => rows.map((cells) => this.#withHandInNumber(cells, number)))
     return [...differing]
   }
 
   /**
-   * Answers what is to be written at the end of the file. Where one block of a student was "not marked", all of them ran again: those that were
-   * certain keep their rows, or their points would count twice.
+   * Adds rows and returns the text to append to the file. A partly marked submission is rerun in full, so blocks that already have marks
+   * are skipped to avoid counting them twice.
    */
   add(rows: readonly MarkRow[]): string {
-    const certain = new Set(this.#before.filter((cells) => !this.#isOpen(cells)).map((cells) => this.#workKeyOf(cells)))
+    const alreadyMarked = new Set(this.#existingRows.filter((cells) => !this.#isUnmarked(cells)).map((cells) => this.#workKeyOf(cells)))
     const from = this.#added.length
     for (const row of rows) {
-      const cells = cellsOf(row, this.#columns, this.shape.excel)
-      if (!certain.has(this.#workKeyOf(cells)))
-        this.#added.push({ student: row.student, cells: this.#numbered(cells, this.#numberFor(cells)) })
+      const cells = markRowCells(row, this.#columns, this.dialect.excel)
+      if (!alreadyMarked.has(this.#workKeyOf(cells)))
+        this.#added.push({ student: row.student, cells: this.#withHandInNumber(cells, this.#handInNumberFor(cells)) })
     }
     const added = this.#added.slice(from)
-    return this.#lines(added.map(({ cells }) => cells))
+    return this.#formatRows(added.map(({ cells }) => cells))
   }
 
   /**
-   * All of it: first what was there, then what was added, by `students` in their order. A row that said "not marked" goes when there is a newer one of
-   * the same student and block.
+   * Formats the whole table: existing rows, then added rows in the order of `students`. A "not marked" row is dropped if there is a newer
+   * row for the same student and block.
    */
   text(students: readonly string[] = []): string {
     const place = new Map(students.map((student, at) => [student, at]))
     const added = [...this.#added].sort((a, b) => (place.get(a.student) ?? 0) - (place.get(b.student) ?? 0)).map(({ cells }) => cells)
     const keyOf = (cells: Cells): string => JSON.stringify([this.#cell(cells, 'student'), this.#cell(cells, 'block')])
     const newer = new Set(added.map(keyOf))
-    const before = this.#before.filter((cells) => !(this.#isOpen(cells) && newer.has(keyOf(cells))))
-    return headOf(this.shape, this.#columns, this.#hasSepLine) + this.#lines([...before, ...added])
+    const before = this.#existingRows.filter((cells) => !(this.#isUnmarked(cells) && newer.has(keyOf(cells))))
+    return formatCsvHeader(this.dialect, this.#columns, this.#hasSepLine) + this.#formatRows([...before, ...added])
   }
 
-  #handIns(rows: readonly Cells[] = this.#before): ReadonlyMap<string, readonly HandIn<Cells>[]> {
+  #handIns(rows: readonly Cells[] = this.#existingRows): ReadonlyMap<string, readonly HandIn<Cells>[]> {
     const students = new Map<string, Cells[]>()
     for (const cells of rows) {
       const student = this.#cell(cells, 'student')
       students.set(student, [...(students.get(student) ?? []), cells])
     }
-    const factsOf = (cells: Cells) => ({
+    const fieldsOf = (cells: Cells) => ({
       work: this.#cell(cells, 'work'),
       block: this.#cell(cells, 'block'),
       handin: this.#cell(cells, 'handin'),
-      content: JSON.stringify(REQUIRED.map((name) => this.#cell(cells, name))),
+      content: JSON.stringify(REQUIRED_COLUMNS.map((name) => this.#cell(cells, name))),
     })
-    return new Map([...students].map(([student, own]) => [student, handInsOf(own, factsOf)]))
+    return new Map([...students].map(([student, own]) => [student, groupHandIns(own, fieldsOf)]))
   }
 
-  /** That of the same work, or the next one of this student. */
-  #numberFor(cells: Cells): number {
+  /** Returns the number of the hand-in with the same `work` hash, or else the student's next number. */
+  #handInNumberFor(cells: Cells): number {
     const student = this.#cell(cells, 'student')
-    const own = [...this.#before, ...this.#added.map((one) => one.cells)].filter((one) => this.#cell(one, 'student') === student)
+    const own = [...this.#existingRows, ...this.#added.map((one) => one.cells)].filter((one) => this.#cell(one, 'student') === student)
     const same = own.find((one) => this.#cell(one, 'work') === this.#cell(cells, 'work'))
     const numberOf = (one: Cells): number => Number(this.#cell(one, 'handin'))
     return same !== undefined ? numberOf(same) : Math.max(0, ...own.map(numberOf)) + 1
   }
 
-  #numbered(cells: Cells, handin: number): Cells {
+  #withHandInNumber(cells: Cells, handin: number): Cells {
     return this.#columns.map((name, at) => (name === 'handin' ? String(handin) : (cells[at] ?? '')))
   }
 
-  /** A block of one work. */
   #workKeyOf(cells: Cells): string {
     return JSON.stringify([this.#cell(cells, 'work'), this.#cell(cells, 'block')])
   }
 
-  #isOpen(cells: Cells): boolean {
+  #isUnmarked(cells: Cells): boolean {
     return this.#cell(cells, 'result') === 'not marked'
   }
 
-  #cell(cells: Cells, column: (typeof COLUMNS)[number]): string {
-    const text = plainCell(cells[this.#columns.indexOf(column)] ?? '')
-    // A student is named after a file, where blanks count.
+  #cell(cells: Cells, column: (typeof MARK_COLUMNS)[number]): string {
+    const text = unwrapExcelCell(cells[this.#columns.indexOf(column)] ?? '')
+    // Student names come from file names, where surrounding spaces are significant.
     return column === 'student' ? text : text.trim()
   }
 
-  #lines(rows: readonly Cells[]): string {
+  #formatRows(rows: readonly Cells[]): string {
     return rows
       .map((cells) =>
-        lineOf(
+        formatCsvLine(
           this.#columns.map((_, at) => cells[at] ?? ''),
-          this.shape.separator,
+          this.dialect.separator,
         ),
       )
       .join('')

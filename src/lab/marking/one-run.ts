@@ -1,40 +1,40 @@
-/** A solution in one mode, on a cluster of its own. What goes in and what comes out can be sent to another process. */
+/** Runs a submission in one mode on a fresh cluster. The request and the result are serialisable for IPC. */
 
 import type { RunOptions } from '../run-options.ts'
 import type { LabSource } from '../suites/lab-files.ts'
-import { optionsOf } from '../suites/run-labs.ts'
+import { runOptionsForLab } from '../suites/run-labs.ts'
 import { runSuite, type SuiteOutcome } from '../suites/suite.ts'
-import { leaderUnder } from './seeds.ts'
-import { watchWaiting } from './waiting.ts'
+import { predictFirstLeader } from './seeds.ts'
+import { watchCpuStarvation } from './waiting.ts'
 
-export interface RunOrder {
-  /** The text that was put together. */
+export interface SubmissionRunRequest {
+  /** The answer key with the student's blocks merged in. */
   readonly source: LabSource
   readonly mode: string
   readonly seed: string
   readonly patience: number
   readonly baseDir?: string
-  /** Who leads matters to those who call a server by its name. */
+  /** Whether the submission names nodes (`n2`), so that its result depends on which node is elected. */
   readonly namesServers: boolean
 }
 
-export interface OneRun {
+export interface SubmissionRunResult {
   readonly outcome: SuiteOutcome
-  /** The lab waited for a processor longer than it had one. */
+  /** Whether the lab spent too much of its time waiting for a CPU. */
   readonly starved: boolean
 }
 
-export type RunOnce = (order: RunOrder, signal: AbortSignal) => Promise<OneRun>
+export type SubmissionRunner = (order: SubmissionRunRequest, signal: AbortSignal) => Promise<SubmissionRunResult>
 
-/** So often a cluster is opened until the server leads that should. */
-const MOST_OPENINGS = 5
+/** Maximum number of times a cluster is started to get the leader that the seed predicts. */
+const MAX_CLUSTER_STARTS = 5
 
-export const runOnce: RunOnce = async ({ source, mode, namesServers, ...rest }, signal) => {
+export const runSubmission: SubmissionRunner = async ({ source, mode, namesServers, ...rest }, signal) => {
   const labRun = source.lab.runs.find((one) => one.mode === mode)
   if (labRun === undefined) throw new Error(`${source.file} does not run in ${mode} mode`)
-  let hadToWait = (): boolean => false
-  const run = optionsOf({ source, labRun }, rest)
-  for (let opening = 1; ; opening++) {
+  let wasStarved = (): boolean => false
+  const run = runOptionsForLab({ source, labRun }, rest)
+  for (let starts = 1; ; starts++) {
     let unfit: string | null = null
     const outcome = await runSuite({
       source,
@@ -45,21 +45,24 @@ export const runOnce: RunOnce = async ({ source, mode, namesServers, ...rest }, 
       afterFailure: 'next',
       signal,
       unfit: (opened) => {
-        // Only now does the solution begin. A cluster that starts keeps two processors busy by itself.
-        hadToWait = watchWaiting()
-        unfit = namesServers ? otherLeader(opened.run.summary().leader, run) : null
+        // Measure CPU starvation only from here, because cluster start-up itself keeps two CPUs busy.
+        wasStarved = watchCpuStarvation()
+        unfit = namesServers ? unexpectedLeader(opened.run.summary().leader, run) : null
         return unfit
       },
       onBlock: () => {},
     })
-    if (unfit === null || opening === MOST_OPENINGS || signal.aborted) return { outcome, starved: hadToWait() }
+    if (unfit === null || starts === MAX_CLUSTER_STARTS || signal.aborted) return { outcome, starved: wasStarved() }
   }
 }
 
-/** The seed says who leads first. Where another one does, a process was late. */
-function otherLeader(leader: string | null, run: RunOptions): string | null {
-  const meant = leaderUnder(String(run.seed), run)
-  return meant === null || meant === leader
+/**
+ * The seed determines the first leader, so a different one means that a process was delayed. Returns a message in that case, otherwise
+ * null.
+ */
+function unexpectedLeader(leader: string | null, run: RunOptions): string | null {
+  const expected = predictFirstLeader(String(run.seed), run)
+  return expected === null || expected === leader
     ? null
-    : `the machine was busy: ${leader ?? 'nobody'} leads, and under seed ${run.seed} ${meant} should`
+    : `the machine was busy: ${leader ?? 'nobody'} leads, and under seed ${run.seed} ${expected} should`
 }

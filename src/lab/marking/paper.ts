@@ -1,73 +1,76 @@
-/** One student's solution before anything runs: what can be taken of it, and under which seeds. */
+/** Prepares a submission for marking: extracts its blocks, chooses its seeds, and groups identical submissions. */
 import { createHash } from 'node:crypto'
 import { basename } from 'node:path'
 import { messageOf } from '../../host/failure.ts'
-import { withoutEnding } from '../suites/markdown-below.ts'
-import { optionsOf } from '../suites/run-labs.ts'
-import type { Key } from './key.ts'
+import { stripMarkdownExtension } from '../suites/markdown-below.ts'
+import { runOptionsForLab } from '../suites/run-labs.ts'
+import type { AnswerKey } from './key.ts'
 import type { MarkRequest } from './mark-labs.ts'
-import { SEEDS, seedsFrom } from './seeds.ts'
-import type { Solution } from './solutions.ts'
-import { type Taken, takeBlocks } from './take.ts'
-import { USUAL_SEEDS } from './trial.ts'
+import { SEED_LIMIT, selectSeeds } from './seeds.ts'
+import type { SubmissionFile } from './solutions.ts'
+import { type ExtractedLab, extractBlocks } from './take.ts'
+import { DEFAULT_SEED_COUNT } from './trial.ts'
 
-export interface Paper {
-  readonly solution: Solution
-  /** Null for a file that cannot be read, and where something of ours broke. */
-  readonly taken: Taken | null
-  /** What broke. */
+export interface ParsedSubmission {
+  readonly solution: SubmissionFile
+  /** Null if the file is unreadable or extraction threw. */
+  readonly taken: ExtractedLab | null
+  /** The message of an unexpected error during extraction. */
   readonly broken: string | null
   readonly seeds: readonly string[]
-  /** `MarkRow.work`. */
   readonly work: string
 }
 
-export function readPaper(key: Key, solution: Solution, request: MarkRequest): Paper {
-  const paper = { solution, taken: null, broken: null, seeds: seedsOf(key, solution, request), work: workOf(key, solution) }
-  if (!solution.content.ok) return paper
+export function parseSubmission(key: AnswerKey, solution: SubmissionFile, request: MarkRequest): ParsedSubmission {
+  const submission = { solution, taken: null, broken: null, seeds: seedsOf(key, solution, request), work: submissionHash(key, solution) }
+  if (!solution.content.ok) return submission
   try {
-    return { ...paper, taken: takeBlocks(key, solution.file, solution.content.text) }
+    return { ...submission, taken: extractBlocks(key, solution.file, solution.content.text) }
   } catch (error) {
-    return { ...paper, broken: messageOf(error) }
+    return { ...submission, broken: messageOf(error) }
   }
 }
 
-/** Who handed in the same commands earns the same points, since they run once for all of them. */
-export function pilesOf(papers: readonly Paper[]): readonly (readonly Paper[])[] {
-  const piles = new Map<string | Paper, Paper[]>()
-  for (const paper of papers) {
-    const { taken, seeds } = paper
-    const same = taken?.lab == null ? paper : JSON.stringify([seeds, spacedAlike(taken.text)])
-    piles.set(same, [...(piles.get(same) ?? []), paper])
+/** Groups submissions with the same commands and seeds. Each group runs once, so its members earn the same points. */
+export function groupIdentical(submissions: readonly ParsedSubmission[]): readonly (readonly ParsedSubmission[])[] {
+  const groups = new Map<string | ParsedSubmission, ParsedSubmission[]>()
+  for (const submission of submissions) {
+    const { taken, seeds } = submission
+    const groupKey = taken?.lab == null ? submission : JSON.stringify([seeds, normaliseSpaces(taken.text)])
+    groups.set(groupKey, [...(groups.get(groupKey) ?? []), submission])
   }
-  return [...piles.values()]
+  return [...groups.values()]
 }
 
-/** Spaces between the words of a command change nothing; inside quotes they do. */
-function spacedAlike(text: string): string {
+/** Collapses spaces in command lines, except in lines with quotes or comments. */
+function normaliseSpaces(text: string): string {
   return text.replace(/^>[^"'#\n]*$/gm, (line) => line.trimEnd().replace(/[ \t]+/g, ' '))
 }
 
-/** A letter first, so that no spreadsheet takes it for a number. */
-function workOf({ source }: Key, { student, content }: Solution): string {
+/** The hash starts with a letter, so that spreadsheets do not read it as a number. */
+function submissionHash({ source }: AnswerKey, { student, content }: SubmissionFile): string {
   const parts = [source.text, student, content.ok ? content.text : content.why]
   return `w${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12)}`
 }
 
-function seedsOf({ source }: Key, { path }: Solution, { seedFromName, seeds = USUAL_SEEDS, ...request }: MarkRequest): readonly string[] {
+function seedsOf(
+  { source }: AnswerKey,
+  { path }: SubmissionFile,
+  { seedFromName, seeds = DEFAULT_SEED_COUNT, ...request }: MarkRequest,
+): readonly string[] {
   const [labRun] = source.lab.runs
   if (labRun === undefined) return []
   const given = source.lab.runs.find(({ seed }) => seed !== null)?.seed
-  // A key that names no seed has the same ones every time all the same.
-  const first = seedFromName ? nameSeed(path) : (given ?? nameSeed(source.file))
-  return seedsFrom(Number(first), seeds, optionsOf({ source, labRun }, { ...request, seed: first }))
+  // If the key sets no seed, derive one from its file name so that marking is repeatable.
+  const first = seedFromName ? seedFromFileName(path) : (given ?? seedFromFileName(source.file))
+  return selectSeeds(Number(first), seeds, runOptionsForLab({ source, labRun }, { ...request, seed: first }))
 }
 
 /**
- * The same for ever, on every machine: from the first four bytes of the SHA-256 of the file's name without `.md`. Not of the student's, which may
- * begin with folders, and does so only where another file of that name is marked with it: whoever is marked alone has the seed of the class.
+ * Derives a stable seed from the first four bytes of the SHA-256 of the file name without `.md`. The student name is not used, because its
+ * folder prefix depends on which other files are marked with it.
  */
-export function nameSeed(file: string): string {
-  const name = withoutEnding(basename(file))
-  return String(createHash('sha256').update(name.normalize('NFC')).digest().readUInt32BE(0) % SEEDS)
+export function seedFromFileName(file: string): string {
+  const name = stripMarkdownExtension(basename(file))
+  return String(createHash('sha256').update(name.normalize('NFC')).digest().readUInt32BE(0) % SEED_LIMIT)
 }

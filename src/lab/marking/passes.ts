@@ -1,43 +1,50 @@
-/** In which order a class runs: first many at once, then few at once of those that had to wait, and at last alone what is still open. */
-import { inCrowd } from './crowd.ts'
-import type { Pile } from './pile.ts'
-import type { Room } from './room.ts'
+/**
+ * Schedules marking in three passes: all submissions at high concurrency, then CPU-starved ones at low concurrency, then any still
+ * unsettled one at a time.
+ */
+import { forEachAdaptively } from './crowd.ts'
+import type { SubmissionGroup } from './pile.ts'
+import type { ConcurrencyLimits } from './room.ts'
 
-export type Runnable = Pick<Pile, 'begin' | 'confirm' | 'repeat' | 'isOpen' | 'onlyWaited'>
+export type SchedulableGroup = Pick<SubmissionGroup, 'runFirstPass' | 'runSecondPass' | 'runAlone' | 'needsRerun' | 'wasOnlyStarved'>
 
-/** Each is called once for each pile. */
+/** Each callback is called once per group of identical submissions. */
 export interface PassListener<P> {
-  begin(pile: P): void
-  finish(pile: P): void
+  begin(group: P): void
+  finish(group: P): void
 }
 
-export async function inPasses<P extends Runnable>(piles: readonly P[], room: Room, listener: PassListener<P>): Promise<void> {
-  const open = new Set(piles)
-  const settle = (pile: P): boolean => {
-    if (pile.isOpen) return false
-    open.delete(pile)
-    listener.finish(pile)
+export async function markInPasses<P extends SchedulableGroup>(
+  groups: readonly P[],
+  limits: ConcurrencyLimits,
+  listener: PassListener<P>,
+): Promise<void> {
+  const unsettled = new Set(groups)
+  const settle = (group: P): boolean => {
+    if (group.needsRerun) return false
+    unsettled.delete(group)
+    listener.finish(group)
     return true
   }
   let running = 0
-  let wasCrowded = false
-  await inCrowd(piles, room, async (pile) => {
-    listener.begin(pile)
-    if (++running > room.few) wasCrowded = true
-    await pile.begin()
+  let exceededLowLimit = false
+  await forEachAdaptively(groups, limits, async (group) => {
+    listener.begin(group)
+    if (++running > limits.low) exceededLowLimit = true
+    await group.runFirstPass()
     running--
-    return settle(pile)
+    return settle(group)
   })
-  const waited = [...open].filter((pile) => pile.onlyWaited)
-  // If they had to wait while they were few, other programs were the reason. Then they would wait again.
-  if (wasCrowded && room.few > 1 && waited.length > 1) {
-    await inCrowd(waited, { ...room, sure: room.few, most: room.few }, async (pile) => {
-      await pile.confirm()
-      return settle(pile)
+  const starved = [...unsettled].filter((group) => group.wasOnlyStarved)
+  // Skip the second pass if concurrency was already low: other programs caused the starvation, and would cause it again.
+  if (exceededLowLimit && limits.low > 1 && starved.length > 1) {
+    await forEachAdaptively(starved, { ...limits, initial: limits.low, max: limits.low }, async (group) => {
+      await group.runSecondPass()
+      return settle(group)
     })
   }
-  for (const pile of open) {
-    await pile.repeat()
-    listener.finish(pile)
+  for (const group of unsettled) {
+    await group.runAlone()
+    listener.finish(group)
   }
 }

@@ -1,53 +1,53 @@
-/** For how many labs at once this machine has room. Most of a lab is waiting, so a processor can serve several. */
+/** Estimates how many labs the host can run concurrently. A lab is mostly idle, so one CPU can serve several. */
 import { availableParallelism, cpus } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-export interface Room {
-  /** So many begin without a look at the machine. */
-  readonly sure: number
-  readonly most: number
-  /** So many seldom wait too long for a processor, if the machine has nothing else to do. */
-  readonly few: number
-  /** Whether it has time for one more. The answer takes a while. */
+export interface ConcurrencyLimits {
+  /** Number of labs started without measuring the host's load. */
+  readonly initial: number
+  readonly max: number
+  /** A concurrency at which labs rarely starve for CPU on an otherwise idle host. */
+  readonly low: number
+  /** Whether the host has CPU to spare for one more lab. Measuring takes several seconds. */
   isIdle(): Promise<boolean>
 }
 
-/** A lab of five servers that mostly waits takes a quarter of a processor. With seven on two, most of them wait too long (waiting.ts). */
-const MOST_A_PROCESSOR = 3
-const MOST = 64
-/** Four labs on two processors wait 14 % of the time, which is almost too long. */
-const FEW_A_PROCESSOR = 1.5
-/** Of all processors. With one more above this the labs disturb each other. What they disturb runs again alone, and that takes longer. */
-const MOST_BUSY = 0.75
-/** The first run of a process costs most. Several of these close together spoil the runs beside them. */
-const LOOK_MS = 8_000
+/** A mostly idle five-node lab uses a quarter of a CPU. With seven labs on two CPUs, most of them starve (see cpu-starvation.ts). */
+const MAX_LABS_PER_CPU = 3
+const MAX_LABS = 64
+/** Four labs on two CPUs wait for a CPU 14 % of the time, just under the starvation threshold. */
+const LOW_LABS_PER_CPU = 1.5
+/** Above this utilisation of all CPUs, another lab disturbs the running ones. Disturbed labs rerun alone, which is slower overall. */
+const MAX_CPU_UTILISATION = 0.75
+/** The probe also spaces out new processes: their first run is the most expensive, and several at once spoil other runs. */
+const IDLE_PROBE_MS = 8_000
 
-/** `jobs`: as many as the teacher wants; null: as many as fit. */
-export function roomFor(jobs: number | null): Room {
+/** `jobs` is the concurrency that the user asked for, or null to derive it from the CPU count. */
+export function concurrencyLimitsFor(jobs: number | null): ConcurrencyLimits {
   const processors = availableParallelism()
-  const few = Math.min(MOST, Math.floor(processors * FEW_A_PROCESSOR))
-  if (jobs !== null) return { sure: jobs, most: jobs, few: Math.min(jobs, few), isIdle }
-  return { sure: processors, most: Math.min(MOST, processors * MOST_A_PROCESSOR), few, isIdle }
+  const low = Math.min(MAX_LABS, Math.floor(processors * LOW_LABS_PER_CPU))
+  if (jobs !== null) return { initial: jobs, max: jobs, low: Math.min(jobs, low), isIdle }
+  return { initial: processors, max: Math.min(MAX_LABS, processors * MAX_LABS_PER_CPU), low, isIdle }
 }
 
-/** Never where the system does not tell. */
+/** Returns false if the OS reports no CPU times. */
 async function isIdle(): Promise<boolean> {
-  const before = spent()
-  await sleep(LOOK_MS, undefined, { ref: false })
-  return wasIdle(before, spent())
+  const before = readCpuTimes()
+  await sleep(IDLE_PROBE_MS, undefined, { ref: false })
+  return wasIdle(before, readCpuTimes())
 }
 
-/** Of all processors together, since the machine started. */
-export interface Spent {
+/** CPU time summed over all CPUs since boot. */
+export interface CpuTimes {
   readonly busyMs: number
   readonly allMs: number
 }
 
-export function wasIdle(before: Spent, after: Spent): boolean {
-  return after.busyMs - before.busyMs < MOST_BUSY * (after.allMs - before.allMs)
+export function wasIdle(before: CpuTimes, after: CpuTimes): boolean {
+  return after.busyMs - before.busyMs < MAX_CPU_UTILISATION * (after.allMs - before.allMs)
 }
 
-function spent(): Spent {
+function readCpuTimes(): CpuTimes {
   const times = cpus().map(({ times }) => times)
   const busyMs = times.reduce((sum, { user, nice, sys, irq }) => sum + user + nice + sys + irq, 0)
   return { busyMs, allMs: times.reduce((sum, { idle }) => sum + idle, busyMs) }

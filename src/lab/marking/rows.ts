@@ -1,97 +1,122 @@
-/** From what ran to points: a check block counts whole or not at all. */
-import { blame, place } from '../../report/format.ts'
+/** Converts suite results into points. A check block earns all of its points or none. */
+import { failureLocation, failureSummary } from '../../report/format.ts'
 import { statusOfCheck } from '../../report/outcome.ts'
 import type { CaseResult, CheckResult, SuiteResult } from '../../report/result.ts'
 import type { LabBlock } from '../language/lab-types.ts'
-import type { Origin } from './combine.ts'
-import type { Key } from './key.ts'
-import { predictionCell, tickedIn } from './predictions.ts'
-import type { Taken } from './take.ts'
-import { type MarkRow, oneLine, type Place, placeText } from './types.ts'
+import type { LineOrigin } from './combine.ts'
+import type { AnswerKey } from './key.ts'
+import { matchPredictions, predictionCell } from './predictions.ts'
+import type { ExtractedLab } from './take.ts'
+import { formatSourceLocation, type MarkRow, type SourceLocation, sanitiseLine } from './types.ts'
 
-/** A solution that nothing can be taken from: no points for any block, and why. */
-export function rowsWithout(key: Key, student: string, why: string): MarkRow[] {
-  return [...key.worth].map(([block, of]) => ({ ...UNTRIED, student, block, points: 0, of, failed: oneLine(why) }))
+/** Rows for an unusable submission: zero points for every block, with the reason. */
+export function zeroPointRows(key: AnswerKey, student: string, why: string): MarkRow[] {
+  return [...key.maxPoints].map(([block, of]) => ({ ...ROW_DEFAULTS, student, block, points: 0, of, failed: sanitiseLine(why) }))
 }
 
-/** A solution that nobody came to, or that something of ours kept from being marked. */
-export function rowsNotMarked(key: Key, student: string, why: string): MarkRow[] {
-  return rowsWithout(key, student, why).map((row) => ({ ...row, points: null, result: 'not marked' }))
+export function notMarkedRows(key: AnswerKey, student: string, why: string): MarkRow[] {
+  return zeroPointRows(key, student, why).map((row) => ({ ...row, points: null, result: 'not marked' }))
 }
 
-const UNTRIED = { prediction: '', seed: null, result: 'same', runs: '', work: '' } as const
+const ROW_DEFAULTS = { prediction: '', seed: null, result: 'same', runs: '', work: '' } as const
 
-/** `suites`: one for each mode of the key, its lines already those that people wrote; none when nothing was worth running. */
-export function rowsOf(key: Key, student: string, text: string, taken: Taken, suites: readonly SuiteResult[]): MarkRow[] {
-  const ticked = tickedIn(text, key)
+/** `suites` has one result per mode of the key, with source locations already mapped back. It is empty if nothing was run. */
+export function scoreSubmission(
+  key: AnswerKey,
+  student: string,
+  text: string,
+  extracted: ExtractedLab,
+  suites: readonly SuiteResult[],
+): MarkRow[] {
+  const ticked = matchPredictions(text, key)
   const seed = suites[0]?.seed ?? null
-  const rows = [...key.worth].map(([block, of]): MarkRow => {
-    const prediction = oneLine(predictionCell(key.predictions.get(block) ?? [], ticked))
-    const refused = taken.refused.get(block)
-    const mark = refused === undefined ? markOf(key, taken, block, suites) : { points: 0, failed: refused }
-    return { ...UNTRIED, student, block, of, prediction, seed, ...mark, failed: mark.failed === null ? null : oneLine(mark.failed) }
+  const rows = [...key.maxPoints].map(([block, of]): MarkRow => {
+    const prediction = sanitiseLine(predictionCell(key.predictions.get(block) ?? [], ticked))
+    const refused = extracted.refused.get(block)
+    const mark = refused === undefined ? scoreTodo(key, extracted, block, suites) : { points: 0, failed: refused }
+    return {
+      ...ROW_DEFAULTS,
+      student,
+      block,
+      of,
+      prediction,
+      seed,
+      ...mark,
+      failed: mark.failed === null ? null : sanitiseLine(mark.failed),
+    }
   })
-  const others = [...taken.unknown].map(
-    ([block, why]): MarkRow => ({ ...UNTRIED, student, block: oneLine(block), points: 0, of: 0, failed: oneLine(why) }),
+  const others = [...extracted.unknown].map(
+    ([block, why]): MarkRow => ({ ...ROW_DEFAULTS, student, block: sanitiseLine(block), points: 0, of: 0, failed: sanitiseLine(why) }),
   )
   return [...rows, ...others]
 }
 
-interface Judged {
+interface BlockOutcome {
   readonly block: LabBlock
   readonly result: CaseResult
   readonly suite: SuiteResult
-  /** What ended the lab before its last block: not the todos and checks, which stand for themselves. */
-  readonly stopper: CaseResult | undefined
+  /** The case that aborted the lab: an environment failure, or a failed block that is neither a todo nor a check. */
+  readonly abortingCase: CaseResult | undefined
 }
 
-/** No points where the todo itself fails or the lab does at its end; else those of each check that passed in every mode it ran in. */
-function markOf(key: Key, taken: Taken, name: string, suites: readonly SuiteResult[]): Pick<MarkRow, 'points' | 'failed'> {
-  const judged = judgedOf(taken, name, suites)
-  const wrong = judged.filter(({ result }) => result.status !== 'passed')
-  const [first] = wrong
-  const ended = suites.flatMap((suite) => suite.checks).find((check) => statusOfCheck(check) !== 'passed')
-  if (suites.length === 0 || wrong.some(({ block }) => block.role.kind === 'todo') || ended !== undefined)
-    return { points: 0, failed: first !== undefined ? reasonOf(first) : ended !== undefined ? endReason(key, ended) : 'it did not run' }
-  const lost = new Set(wrong.map(({ block }) => block.line))
-  const checks = new Map(judged.flatMap(({ block }) => (block.role.kind === 'check' ? [[block.line, block.role.points]] : [])))
+/** Awards no points if the todo itself or an end-of-lab check fails. Otherwise sums the check blocks that passed in every mode. */
+function scoreTodo(
+  key: AnswerKey,
+  extracted: ExtractedLab,
+  name: string,
+  suites: readonly SuiteResult[],
+): Pick<MarkRow, 'points' | 'failed'> {
+  const outcomes = outcomesOfTodo(extracted, name, suites)
+  const failures = outcomes.filter(({ result }) => result.status !== 'passed')
+  const [first] = failures
+  const failedCheck = suites.flatMap((suite) => suite.checks).find((check) => statusOfCheck(check) !== 'passed')
+  if (suites.length === 0 || failures.some(({ block }) => block.role.kind === 'todo') || failedCheck !== undefined)
+    return {
+      points: 0,
+      failed:
+        first !== undefined ? failureReason(first) : failedCheck !== undefined ? finalCheckReason(key, failedCheck) : 'it did not run',
+    }
+  const lost = new Set(failures.map(({ block }) => block.line))
+  const checks = new Map(outcomes.flatMap(({ block }) => (block.role.kind === 'check' ? [[block.line, block.role.points]] : [])))
   const points = [...checks].reduce((sum, [line, worth]) => sum + (lost.has(line) ? 0 : worth), 0)
-  return { points, failed: first === undefined ? null : reasonOf(first) }
+  return { points, failed: first === undefined ? null : failureReason(first) }
 }
 
-/** The todo and its checks, in every mode. A suite's cases are the blocks of its run, in order. */
-function judgedOf({ lab }: Taken, name: string, suites: readonly SuiteResult[]): Judged[] {
+/** Collects the results of a todo and its checks in every mode. A suite's cases correspond to the run's blocks, in order. */
+function outcomesOfTodo({ lab }: ExtractedLab, name: string, suites: readonly SuiteResult[]): BlockOutcome[] {
   return suites.flatMap((suite) => {
     const run = lab?.runs.find(({ mode }) => mode === suite.mode)
     const blocks = (run?.parts ?? []).filter((part): part is LabBlock => part.kind === 'lab')
-    const stopper = suite.cases.find(({ status }, i) => status === 'environment' || (isWrong(status) && blocks[i]?.role.kind === 'steps'))
+    const abortingCase = suite.cases.find(
+      ({ status }, i) => status === 'environment' || (isFailure(status) && blocks[i]?.role.kind === 'steps'),
+    )
     return blocks.flatMap((block, i) => {
       const result = suite.cases[i]
-      return block.role.kind !== 'steps' && block.role.name === name && result !== undefined ? [{ block, result, suite, stopper }] : []
+      return block.role.kind !== 'steps' && block.role.name === name && result !== undefined ? [{ block, result, suite, abortingCase }] : []
     })
   })
 }
 
-/** A block that never began is blamed on what kept it from it. */
-function reasonOf({ result, suite, stopper }: Pick<Judged, 'result' | 'suite' | 'stopper'>): string {
-  const at = placeText(place(result))
-  if (result.status !== 'skipped' || result.why !== null) return `${at}: ${blame(result)}`
+/** Explains a failed block. For a block that never started, names what prevented it. */
+function failureReason({ result, suite, abortingCase }: Pick<BlockOutcome, 'result' | 'suite' | 'abortingCase'>): string {
+  const at = formatSourceLocation(failureLocation(result))
+  if (result.status !== 'skipped' || result.why !== null) return `${at}: ${failureSummary(result)}`
   if (suite.cut === 'time-limit') return `${at}: the time limit came before it`
   if (suite.cut === 'interrupted') return `${at}: the marking was interrupted before it`
-  return `${at}: not reached${stopper === undefined ? '' : `: ${placeText(place(stopper))}: ${blame(stopper)}`}`
+  return `${at}: not reached${abortingCase === undefined ? '' : `: ${formatSourceLocation(failureLocation(abortingCase))}: ${failureSummary(abortingCase)}`}`
 }
 
-function isWrong(status: CaseResult['status']): boolean {
+function isFailure(status: CaseResult['status']): boolean {
   return status === 'failed' || status === 'unknown'
 }
 
-function endReason({ source }: Key, { name, verdict, why }: CheckResult): string {
+function finalCheckReason({ source }: AnswerKey, { name, verdict, why }: CheckResult): string {
   return `${source.file}, at its end: ${name}: ${verdict}: ${why}`
 }
 
-/** A suite that ran on the combined text, with the files and lines that people wrote. */
-export function asWritten(suite: SuiteResult, origins: readonly Origin[]): SuiteResult {
-  const placeOf = (line: number): Place => origins[line - 1] ?? { file: suite.file, line }
+/** Maps the line numbers of the merged lab text back to the student's file and the answer key. */
+export function withSourceLocations(suite: SuiteResult, origins: readonly LineOrigin[]): SuiteResult {
+  const placeOf = (line: number): SourceLocation => origins[line - 1] ?? { file: suite.file, line }
   const cases = suite.cases.map((one) => ({
     ...one,
     file: placeOf(one.line).file,

@@ -1,35 +1,35 @@
-/** The program of a process that runs one solution after the other for `run-processes.ts`. */
+/** Entry point of a marking child process, which runs one submission at a time for `runner-pool.ts`. */
 import { messageOf } from '../../host/failure.ts'
-import { type OneRun, type RunOrder, runOnce } from './one-run.ts'
+import { runSubmission, type SubmissionRunRequest, type SubmissionRunResult } from './one-run.ts'
 
-/** `stop` ends the run that is under way. */
-export type ToRunProcess = RunOrder | 'stop'
-export type FromRunProcess = { readonly ran: OneRun } | { readonly broke: string }
+/** The `stop` message aborts the current run. */
+export type RunnerRequest = SubmissionRunRequest | 'stop'
+export type RunnerReply = { readonly ran: SubmissionRunResult } | { readonly broke: string }
 
-let stopping = new AbortController()
-let underWay: Promise<void> = Promise.resolve()
+let abort = new AbortController()
+let currentRun: Promise<void> = Promise.resolve()
 
-process.on('message', (message: ToRunProcess) => {
-  if (message === 'stop') stopping.abort()
-  else underWay = perform(message)
+process.on('message', (message: RunnerRequest) => {
+  if (message === 'stop') abort.abort()
+  else currentRun = handleRequest(message)
 })
-// Whoever marks has ended, by whatever way.
+// The parent process has exited or closed the channel.
 process.on('disconnect', () => {
-  stopping.abort()
-  void underWay.finally(() => process.exit(0))
+  abort.abort()
+  void currentRun.finally(() => process.exit(0))
 })
-// A terminal sends ctrl-C to us too. Whoever marks hears it, and says what is to be done.
+// The terminal sends ctrl-C to the whole process group. Ignore it here, because the parent decides what to stop.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
 
-async function perform(order: RunOrder): Promise<void> {
-  stopping = new AbortController()
+async function handleRequest(request: SubmissionRunRequest): Promise<void> {
+  abort = new AbortController()
   try {
-    answer({ ran: await runOnce(order, stopping.signal) })
+    reply({ ran: await runSubmission(request, abort.signal) })
   } catch (error) {
-    answer({ broke: messageOf(error) })
+    reply({ broke: messageOf(error) })
   }
 }
 
-function answer(message: FromRunProcess): void {
+function reply(message: RunnerReply): void {
   if (process.connected === true) process.send?.(message)
 }

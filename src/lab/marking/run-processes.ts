@@ -1,39 +1,38 @@
 /**
- * Solutions that run at the same time, each in a process of its own. In one process they would share a thread: a cluster that starts holds it up
- * for a quarter of a second, and each of the others would look as if the machine had been busy.
+ * A pool of child processes that run submissions concurrently. They cannot share one event loop: starting a cluster blocks it for about 250
+ * ms, which the other labs would record as a host stall.
  */
 import { processStarter, type StartedProcess, type StartProcess } from '../../cluster/start-process.ts'
 import { bundlePath } from '../../host/bundles.ts'
-import type { OneRun, RunOnce, RunOrder } from './one-run.ts'
-import type { FromRunProcess, ToRunProcess } from './run-process.ts'
+import type { SubmissionRunner, SubmissionRunRequest, SubmissionRunResult } from './one-run.ts'
+import type { RunnerReply, RunnerRequest } from './run-process.ts'
 
-export class RunProcesses {
-  readonly #idle: RunProcess[] = []
-  readonly #all: RunProcess[] = []
+export class RunnerPool {
+  readonly #idle: RunnerProcess[] = []
+  readonly #all: RunnerProcess[] = []
 
-  /** Rejects if the process dies. */
-  readonly runOnce: RunOnce = async (order, signal) => {
-    const one = this.#idle.pop() ?? this.#begin(await processStarter())
+  /** Runs a submission in an idle or new child process. Rejects if that process dies. */
+  readonly runOnce: SubmissionRunner = async (request, signal) => {
+    const runner = this.#idle.pop() ?? this.#spawn(await processStarter())
     try {
-      return await one.run(order, signal)
+      return await runner.run(request, signal)
     } finally {
-      if (one.isAlive) this.#idle.push(one)
+      if (runner.isAlive) this.#idle.push(runner)
     }
   }
 
-  /** Resolves when all have ended. */
   async close(): Promise<void> {
-    await Promise.all(this.#all.map((one) => one.close()))
+    await Promise.all(this.#all.map((runner) => runner.close()))
   }
 
-  #begin(start: StartProcess): RunProcess {
-    const one = new RunProcess(start)
-    this.#all.push(one)
-    return one
+  #spawn(start: StartProcess): RunnerProcess {
+    const runner = new RunnerProcess(start)
+    this.#all.push(runner)
+    return runner
   }
 }
 
-class RunProcess {
+class RunnerProcess {
   readonly #child: StartedProcess
 
   constructor(start: StartProcess) {
@@ -48,13 +47,13 @@ class RunProcess {
     return this.#child.connected
   }
 
-  async run(order: RunOrder, signal: AbortSignal): Promise<OneRun> {
-    const stop = (): void => this.#say('stop')
+  async run(request: SubmissionRunRequest, signal: AbortSignal): Promise<SubmissionRunResult> {
+    const stop = (): void => this.#send('stop')
     signal.addEventListener('abort', stop, { once: true })
-    const answer = this.#answer()
-    this.#say(order)
+    const reply = this.#nextReply()
+    this.#send(request)
     if (signal.aborted) stop()
-    return answer.finally(() => signal.removeEventListener('abort', stop))
+    return reply.finally(() => signal.removeEventListener('abort', stop))
   }
 
   async close(): Promise<void> {
@@ -62,19 +61,19 @@ class RunProcess {
     await this.#child
   }
 
-  #say(message: ToRunProcess): void {
+  #send(message: RunnerRequest): void {
     if (this.isAlive) this.#child.send(message)
   }
 
-  #answer(): Promise<OneRun> {
+  #nextReply(): Promise<SubmissionRunResult> {
     return new Promise((resolve, reject) => {
-      const ended = (): void => reject(new Error('the process that ran it ended'))
-      this.#child.once('exit', ended)
+      const onExit = (): void => reject(new Error('the process that ran it ended'))
+      this.#child.once('exit', onExit)
       this.#child.once('message', (message) => {
-        this.#child.off('exit', ended)
-        const answer = message as FromRunProcess
-        if ('ran' in answer) resolve(answer.ran)
-        else reject(new Error(answer.broke))
+        this.#child.off('exit', onExit)
+        const reply = message as RunnerReply
+        if ('ran' in reply) resolve(reply.ran)
+        else reject(new Error(reply.broke))
       })
     })
   }

@@ -1,99 +1,104 @@
-/** From a student's text to a lab that runs, with the reason for each block that cannot be taken. */
+/** Extracts a student's todo blocks into a runnable lab, and gives a reason for each block that is rejected. */
 
 import { nodeIds } from '../../machine/ids.ts'
-import { lookCommands } from '../language/commands/look.ts'
+import { inspectionCommands } from '../language/commands/look.ts'
 import { parseLab } from '../language/lab-file.ts'
-import { describeLabProblem, type Lab, type LabBlock } from '../language/lab-types.ts'
-import { lostBlocks } from '../language/lost-blocks.ts'
-import { blocksInside, type Fence, readMarkdown, readSteps } from '../language/markdown.ts'
-import { nearest } from '../language/nearest.ts'
+import { describeLabProblem, type LabBlock, type ParsedLab } from '../language/lab-types.ts'
+import { findSkippedBlocks } from '../language/lost-blocks.ts'
+import { type Fence, readMarkdown, readSteps, swallowedBlockLines } from '../language/markdown.ts'
+import { nearestWord } from '../language/nearest.ts'
 import { parseLine } from '../language/parse.ts'
-import { commandWord } from '../language/which-command.ts'
+import { commandNameOfLine } from '../language/which-command.ts'
 import { labContext } from '../suites/lab-files.ts'
-import { type Allowance, namesOf, objection, wordsOf } from './allowed.ts'
-import { type Combined, combine } from './combine.ts'
+import { type CommandPolicy, commandKeysOf, policyViolation, variablesDefinedIn } from './allowed.ts'
+import { type MergedLab, mergeIntoKey } from './combine.ts'
 import { type ExerciseFence, todoFences } from './exercise-fences.ts'
-import type { Key } from './key.ts'
-import { placeText } from './types.ts'
+import type { AnswerKey } from './key.ts'
+import { formatSourceLocation } from './types.ts'
 
-export interface Taken extends Combined {
+export interface ExtractedLab extends MergedLab {
   /** Null when there is nothing to run. */
-  readonly lab: Lab | null
-  /** Names of the key's todos that get no points, and why. */
+  readonly lab: ParsedLab | null
+  /** Rejection reasons by todo name. A rejected todo earns no points. */
   readonly refused: ReadonlyMap<string, string>
-  /** A student's command names a server, so it hangs on who leads. */
+  /** Whether a student command names a node, so that the result depends on which node leads. */
   readonly namesServers: boolean
-  /** Blocks that the key does not know, and why they count for nothing. */
+  /** An explanation for each submitted block that the answer key does not have. */
   readonly unknown: ReadonlyMap<string, string>
 }
 
-interface Objection {
-  /** The todo that is at fault, or the check that cannot be read without what a todo should have said; null: the lab as a whole. */
+interface BlockProblem {
+  /** The faulty todo, or a check that cannot be parsed without it. Null if the problem concerns the whole lab. */
   readonly block: ExerciseFence | null
   readonly text: string
 }
 
-/** A block that cannot be taken stays empty, and the others still count; each round refuses one more at least, so it ends. */
-export function takeBlocks(key: Key, file: string, text: string): Taken {
-  const own = todoFences(text)
-  const [lost] = lostBlocks(text)
-  const elsewhere = lost !== undefined ? `; line ${lost.line}: ${lost.why}` : own.length === 0 ? commandsElsewhere(text) : ''
+/** A rejected block is left empty and the others still count. The loop terminates because each pass rejects at least one more block. */
+export function extractBlocks(key: AnswerKey, file: string, text: string): ExtractedLab {
+  const studentBlocks = todoFences(text)
+  const [lost] = findSkippedBlocks(text)
+  const hint = lost !== undefined ? `; line ${lost.line}: ${lost.why}` : studentBlocks.length === 0 ? misplacedCommandsHint(text) : ''
   const bodies = new Map<string, ExerciseFence>()
   const refused = new Map<string, string>()
-  const refuse = (name: string, why: string): void => {
+  const reject = (name: string, why: string): void => {
     if (!refused.has(name)) refused.set(name, why)
   }
   for (const { id, name } of key.todos) {
-    const found = ownBlock(own, id, file, elsewhere)
-    const why = typeof found === 'string' ? found : plainObjection(key, found, file)
-    if (why !== null) refuse(name, why)
+    const found = findStudentBlock(studentBlocks, id, file, hint)
+    const why = typeof found === 'string' ? found : firstPolicyViolation(key, found, file)
+    if (why !== null) reject(name, why)
     else if (typeof found !== 'string') bodies.set(id, found)
   }
   for (;;) {
-    const combined = combine(key, { file, bodies, refused })
-    const { lab, objections } = readCombined(key, combined)
+    const merged = mergeIntoKey(key, { file, bodies, refused })
+    const { lab, objections } = parseMerged(key, merged)
     const before = refused.size
-    for (const { block, text: why } of objections) if (block !== null) refuse(block.name, why)
+    for (const { block, text: why } of objections) if (block !== null) reject(block.name, why)
     if (refused.size > before) continue
-    for (const { text: why } of objections) for (const { name } of key.todos) refuse(name, why)
-    const nothing = key.todos.every(({ name }) => refused.has(name))
-    return { ...combined, lab: nothing ? null : lab, refused, namesServers: namesServers(lab), unknown: unknownBlocks(key, file, own) }
+    for (const { text: why } of objections) for (const { name } of key.todos) reject(name, why)
+    const allRejected = key.todos.every(({ name }) => refused.has(name))
+    return {
+      ...merged,
+      lab: allRejected ? null : lab,
+      refused,
+      namesServers: namesServers(lab),
+      unknown: unknownBlocks(key, file, studentBlocks),
+    }
   }
 }
 
-/** The student's block, or why there is none. */
-function ownBlock(own: readonly ExerciseFence[], id: string, file: string, elsewhere: string): ExerciseFence | string {
-  const found = own.filter((todo) => todo.id === id)
+function findStudentBlock(studentBlocks: readonly ExerciseFence[], id: string, file: string, hint: string): ExerciseFence | string {
+  const found = studentBlocks.filter((todo) => todo.id === id)
   const [first] = found
-  if (first === undefined) return `${file} has no block lab todo ${id}${elsewhere}`
+  if (first === undefined) return `${file} has no block lab todo ${id}${hint}`
   const lines = found.map(({ fence }) => fence.line).join(', ')
   if (found.length > 1) return `${file} has ${found.length} blocks lab todo ${id} (lines ${lines})`
-  const at = placeText({ file, line: first.fence.line })
+  const at = formatSourceLocation({ file, line: first.fence.line })
   if (!first.fence.closed) return `${at}: this block is never closed`
-  const [inside] = blocksInside(first.fence)
+  const [inside] = swallowedBlockLines(first.fence)
   if (inside !== undefined) return `${at}: this block is not closed before the next one, in line ${inside}`
-  return unsignedCommand(first.fence, file) ?? (isEmpty(first.fence) ? `${at}: nothing is filled in` : first)
+  return missingPromptError(first.fence, file) ?? (isEmpty(first.fence) ? `${at}: nothing is filled in` : first)
 }
 
-/** What `save` writes, and who did not start from the handout, has commands that nobody can tell the blocks of. */
-function commandsElsewhere(text: string): string {
+/** Returns a hint for a file that has commands but no todo blocks, such as the output of `save`. */
+function misplacedCommandsHint(text: string): string {
   const fence = readMarkdown(text).find((piece) => piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info))
   if (fence !== undefined) return `; the commands in the block of line ${fence.line} count where they stand in the blocks of the handout`
   const [first = ''] = text.trim().split('\n', 1)
   return isCommand(first) ? '; write each command into its block of the handout, behind "> "' : ''
 }
 
-/** Answers that begin otherwise come only from those who read. */
-const READS = new Set(['get', ...lookCommands.map(({ name }) => name)])
+/** Commands whose output is arbitrary data, and so may legitimately look like a command. */
+const READ_COMMANDS = new Set(['get', ...inspectionCommands.map(({ name }) => name)])
 
-/** A command without its sign looks like the answer to the one above it. */
-function unsignedCommand(fence: Fence, file: string): string | null {
+/** Detects a command that lacks its `> ` prompt, which would be parsed as the expected output of the previous command. */
+function missingPromptError(fence: Fence, file: string): string | null {
   const { steps, stray } = readSteps(fence)
-  const answers = steps.flatMap(({ source, expected }) => (READS.has(commandWord(source)) ? [] : expected))
+  const answers = steps.flatMap(({ source, expected }) => (READ_COMMANDS.has(commandNameOfLine(source)) ? [] : expected))
   const found = [...stray, ...answers].find(({ text }) => isCommand(text))
   return found === undefined
     ? null
-    : `${placeText({ file, line: found.line })}: a command begins with "> ": write > ${found.text.trim().replace(/^[>❯$]\s*/, '')}`
+    : `${formatSourceLocation({ file, line: found.line })}: a command begins with "> ": write > ${found.text.trim().replace(/^[>❯$]\s*/, '')}`
 }
 
 function isCommand(text: string): boolean {
@@ -103,77 +108,80 @@ function isCommand(text: string): boolean {
   })
 }
 
-/** A bound alone (`expect faults <= 3`) would hold of nothing. */
+/** Empty blocks are rejected because an upper bound such as `expect faults <= 3` would hold vacuously. */
 function isEmpty(fence: Fence): boolean {
   const { steps, stray } = readSteps(fence)
   return stray.length === 0 && steps.every(({ source, expected }) => /^\s*(?:#|$)/.test(source) && expected.length === 0)
 }
 
 /**
- * Against a line that says by itself what it may not, or null: before the blocks are read one after the other, since a `reset nodes=3` makes
- * the next block speak of nodes that are not there.
+ * Checks each line on its own for forbidden commands. This runs before the full parse, where a `reset nodes=3` would cause misleading
+ * errors in later blocks.
  */
-function plainObjection(key: Key, { name, fence }: ExerciseFence, file: string): string | null {
-  const allowance = allowanceOf(key, name)
+function firstPolicyViolation(key: AnswerKey, { name, fence }: ExerciseFence, file: string): string | null {
+  const policy = policyFor(key, name)
   const language = key.source.lab.runs.flatMap(({ mode, nodes }) => {
-    const words = labContext.modes.find((one) => one.name === mode)
-    return words === undefined ? [] : [{ ...labContext, mode: words, nodes: nodeIds(nodes), variables: [] }]
+    const modeSyntax = labContext.modes.find((one) => one.name === mode)
+    return modeSyntax === undefined ? [] : [{ ...labContext, mode: modeSyntax, nodes: nodeIds(nodes), variables: [] }]
   })[0]
   if (language === undefined) return null
   for (const { line, source } of readSteps(fence).steps) {
     const parsed = parseLine(source, language)
-    const message = parsed.ok ? objection(parsed.command, allowance) : null
+    const message = parsed.ok ? policyViolation(parsed.command, policy) : null
     if (parsed.ok && message !== null) return describeLabProblem({ file, line, message: `${parsed.command.text}: ${message}` })
   }
   return null
 }
 
-/** What the grammar says against it, or else what the rules for students do. */
-function readCombined(key: Key, { text, origins }: Combined): { readonly lab: Lab | null; readonly objections: readonly Objection[] } {
+/** Parses the merged lab. Returns its syntax errors or, if there are none, its forbidden commands. */
+function parseMerged(
+  key: AnswerKey,
+  { text, origins }: MergedLab,
+): { readonly lab: ParsedLab | null; readonly objections: readonly BlockProblem[] } {
   const { source } = key
-  const about = (line: number, message: string, near?: string): Objection => {
+  const problemAt = (line: number, message: string, near?: string): BlockProblem => {
     const { block, ...place } = origins[line - 1] ?? { file: source.file, line, block: null }
     return { block, text: describeLabProblem({ ...place, message, ...(near === undefined ? {} : { nearest: near }) }) }
   }
   const parsed = parseLab(text, source.file, labContext)
-  if (!parsed.ok) return { lab: null, objections: parsed.problems.map((one) => about(one.line, one.message, one.nearest)) }
+  if (!parsed.ok) return { lab: null, objections: parsed.problems.map((one) => problemAt(one.line, one.message, one.nearest)) }
   const objections = blocksOf(parsed.lab).flatMap((block) => {
     if (block.role.kind !== 'todo') return []
-    const allowance = allowanceOf(key, block.role.name)
+    const policy = policyFor(key, block.role.name)
     return block.steps.flatMap(({ line, command }) => {
-      const message = objection(command, allowance)
-      return message === null ? [] : [about(line, `${command.text}: ${message}`)]
+      const message = policyViolation(command, policy)
+      return message === null ? [] : [problemAt(line, `${command.text}: ${message}`)]
     })
   })
   return { lab: parsed.lab, objections }
 }
 
-function allowanceOf({ source: { lab } }: Key, name: string): Allowance {
+function policyFor({ source: { lab } }: AnswerKey, name: string): CommandPolicy {
   const blocks = blocksOf(lab)
-  const own = blocks.filter(({ role }) => role.kind === 'todo' && role.name === name)
+  const studentBlocks = blocks.filter(({ role }) => role.kind === 'todo' && role.name === name)
   return {
-    words: new Set(own.flatMap(wordsOf)),
-    names: new Set(blocks.filter(({ role }) => role.kind !== 'todo').flatMap(namesOf)),
+    allowedCommands: new Set(studentBlocks.flatMap(commandKeysOf)),
+    reservedVariables: new Set(blocks.filter(({ role }) => role.kind !== 'todo').flatMap(variablesDefinedIn)),
   }
 }
 
-function namesServers(lab: Lab | null): boolean {
+function namesServers(lab: ParsedLab | null): boolean {
   const steps = lab === null ? [] : blocksOf(lab).flatMap(({ role, steps }) => (role.kind === 'todo' ? steps : []))
   return steps.some(({ command }) => /\bn\d+\b/.test(command.text))
 }
 
-function blocksOf({ runs }: Lab): LabBlock[] {
+function blocksOf({ runs }: ParsedLab): LabBlock[] {
   return runs.flatMap(({ parts }) => parts.filter((part): part is LabBlock => part.kind === 'lab'))
 }
 
-function unknownBlocks({ todos }: Key, file: string, own: readonly ExerciseFence[]): Map<string, string> {
+function unknownBlocks({ todos }: AnswerKey, file: string, studentBlocks: readonly ExerciseFence[]): Map<string, string> {
   const known = todos.map(({ id }) => id)
-  const others = own.filter(({ id }) => !known.includes(id))
+  const others = studentBlocks.filter(({ id }) => !known.includes(id))
   return new Map(
     others.map(({ id, fence }) => {
-      const close = nearest(id, known)
+      const close = nearestWord(id, known)
       const hint = close === undefined ? '' : `. Did you mean ${close}?`
-      return [id, `${placeText({ file, line: fence.line })}: the key has no block lab todo ${id}${hint}`]
+      return [id, `${formatSourceLocation({ file, line: fence.line })}: the key has no block lab todo ${id}${hint}`]
     }),
   )
 }

@@ -1,45 +1,45 @@
-/** What marking works with and what it answers. */
+/** The row type of the marks table, and helpers that format its text. */
 import { escapeControls } from '../../machine/control-characters.ts'
 
-/** A block of one student: a line of the CSV file. */
+/** The mark for one block of one student: a row of the CSV file. */
 export interface MarkRow {
   readonly student: string
   /** The name of the `lab todo` block. */
   readonly block: string
-  /** Null where nobody can say: see `result`. */
+  /** Null if the points could not be determined; `result` says why. */
   readonly points: number | null
-  /** The most points there are for it. */
+  /** Maximum points for the block. */
   readonly of: number
-  /** Why not all points: the first failing line, with file, line and text. Null for all points. */
+  /** The first failure, with file, line and message. Null for full points. */
   readonly failed: string | null
   /** What the student ticked above the block, and whether it was right; empty where the key asks nothing. */
   readonly prediction: string
-  /** Under which the lab ran first; null if it did not. */
+  /** The first seed that the lab ran under, or null if it did not run. */
   readonly seed: string | null
-  /** `same`: certain, every run that counts gave these points. `differs`: they gave different ones. `not marked`: the machine was in the way. */
+  /** `same`: all reliable runs gave these points. `differs`: the runs disagreed. `not marked`: a host problem prevented marking. */
   readonly result: 'same' | 'differs' | 'not marked'
-  /** The points under each seed: `81: 2, 108: 0`; empty where nothing ran. */
+  /** The points under each seed, such as `81: 2, 108: 0`. Empty if nothing ran. */
   readonly runs: string
-  /** Tells this work, held against this key, from any other: a second marking leaves out what it finds done. */
+  /** A hash of the submission and the answer key. A later marking run skips hashes that are already in the table. */
   readonly work: string
-  /** Which hand-in of this student, from 1. Only the table knows the earlier ones, so it gives the number. */
+  /** The student's hand-in number, starting at 1. `MarksTable` assigns it, since only the table has the earlier hand-ins. */
   readonly handin?: number
 }
 
-/** A line of a file that a person wrote, from 1. */
-export interface Place {
+/** A file and a one-based line number. */
+export interface SourceLocation {
   readonly file: string
   readonly line: number
 }
 
-export function placeText({ file, line }: Place): string {
+export function formatSourceLocation({ file, line }: SourceLocation): string {
   return `${file}:${line}`
 }
 
-const LONGEST = 300
+const MAX_CELL_LENGTH = 300
 
-/** One line of bounded length without control characters, for a cell or a terminal: it may hold what a student wrote. */
-export function oneLine(text: string): string {
+/** Makes untrusted student text safe for a cell or a terminal: one line, bounded length, no control characters. */
+export function sanitiseLine(text: string): string {
   const flat = escapeControls(text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')).trim()
-  return flat.length > LONGEST ? `${flat.slice(0, LONGEST - 1)}…` : flat
+  return flat.length > MAX_CELL_LENGTH ? `${flat.slice(0, MAX_CELL_LENGTH - 1)}…` : flat
 }

@@ -1,21 +1,21 @@
-/** How long this program wanted a processor and did not get one: Linux counts it. Nothing where it does not. */
+/** Detects CPU starvation from the run-queue wait time that Linux reports. On other systems it never detects any. */
 import { readFileSync } from 'node:fs'
 
-/** Of the time. Measured on two processors: two labs at once wait 12 % at most, one lab beside six busy programs 16 % and more. */
-const MOST_WAITING = 0.15
+/** Measured on two CPUs: two concurrent labs wait at most 12 % of the time, and one lab next to six busy programs at least 16 %. */
+const MAX_WAIT_FRACTION = 0.15
 
-/** Answers whether this thread spent too much of the time since the call waiting for a processor. */
-export function watchWaiting(): () => boolean {
+/** Returns a function that reports whether this thread has spent too much time waiting for a CPU since this call. */
+export function watchCpuStarvation(): () => boolean {
   const startedMs = performance.now()
-  const before = waitedMs()
+  const before = runQueueWaitMs()
   return () => {
-    const now = waitedMs()
-    return now !== null && before !== null && now - before > MOST_WAITING * (performance.now() - startedMs)
+    const now = runQueueWaitMs()
+    return now !== null && before !== null && now - before > MAX_WAIT_FRACTION * (performance.now() - startedMs)
   }
 }
 
-/** `/proc/self/schedstat`: nanoseconds on a processor, nanoseconds in a queue for one, times that it got one. */
-function waitedMs(): number | null {
+/** The fields of `/proc/self/schedstat` are CPU time (ns), run-queue wait time (ns) and the number of time slices. */
+function runQueueWaitMs(): number | null {
   try {
     const waitedNs = Number(readFileSync('/proc/self/schedstat', 'utf8').split(' ')[1])
     return Number.isNaN(waitedNs) ? null : waitedNs / 1e6

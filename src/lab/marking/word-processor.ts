@@ -1,16 +1,16 @@
-/** What word processors make of plain text as one types: other quotes for the signs of a block, bullets for dashes, a capital at the start of a line. */
-import { asSeen } from '../language/plain-line.ts'
+/** Undoes a word processor's autocorrection in a submission: curly quotes for backticks, bullets for dashes, and capitalised commands. */
+import { normalizeForComparison } from '../language/plain-line.ts'
 
-/** Three signs or more that look like those before and behind a block. */
+/** Matches three or more characters that resemble the backticks of a code fence. */
 const FENCE = /^(\s*)[`´‘’‛′'ˋ]{3,}(?=\s*(?:lab\b|predict\b|$))/i
-/** Whatever stands before the box of a choice, or nothing. */
+/** Matches the optional bullet before a choice's checkbox. */
 const BULLET = /^(\s*)(?:[•·▪◦‣●○–—*+-]\s*)?(?=\[[^\]]{0,4}\]|[☐☑☒✅])/
-/** No command begins with one. */
+/** Matches a capitalised first letter of a command. Real commands are lower case. */
 const CAPITAL = /^(\s*>\s*)([A-Z])(?=[a-z]*(?:\s|$))/
 
-/** Prose without what a word processor changes in it: capitals, quotes, dashes, dots. For comparing only. */
-export function asMeant(text: string): string {
-  return asSeen(text)
+/** Normalises case, quotes, dashes and ellipses. The result is for comparison only. */
+export function normaliseProse(text: string): string {
+  return normalizeForComparison(text)
     .toLowerCase()
     .replace(/[‘’‚‛′´`]/g, "'")
     .replace(/«\s*|\s*»|[“”„‟]/g, '"')
@@ -20,17 +20,16 @@ export function asMeant(text: string): string {
     .replace(/\s+/g, ' ')
 }
 
-/** The text with each line as its author typed it. */
-export function asTyped(text: string): string {
-  let inside = ''
+export function undoAutocorrect(text: string): string {
+  let fenceKind = ''
   return text
     .split('\n')
     .map((line) => {
       const plain = line.replace(FENCE, '$1```')
       const fence = /^\s*(?:`{3,}|~{3,})\s*(\w*)/.exec(plain)
-      if (fence !== null) inside = inside === '' ? (fence[1] ?? '').toLowerCase() || 'other' : ''
-      else if (inside === 'predict') return plain.replace(BULLET, '$1- ')
-      else if (inside === 'lab') return plain.replace(CAPITAL, (_, before: string, letter: string) => before + letter.toLowerCase())
+      if (fence !== null) fenceKind = fenceKind === '' ? (fence[1] ?? '').toLowerCase() || 'other' : ''
+      else if (fenceKind === 'predict') return plain.replace(BULLET, '$1- ')
+      else if (fenceKind === 'lab') return plain.replace(CAPITAL, (_, before: string, letter: string) => before + letter.toLowerCase())
       return plain
     })
     .join('\n')

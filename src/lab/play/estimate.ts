@@ -1,35 +1,35 @@
-/** How long things take before anybody has measured them. All in milliseconds. */
+/** Estimates how long blocks and lessons take, before any measurement exists. */
 import { unreachable } from '../../machine/assert.ts'
 import type { ParsedCommand } from '../language/ast.ts'
 import { DEFAULT_WITHIN_MS } from '../language/expect.ts'
 import type { LabBlock } from '../language/lab-types.ts'
-import { type Piece, readMarkdown, readSteps } from '../language/markdown.ts'
-import { innermost } from '../language/which-command.ts'
+import { type MarkdownPiece, readMarkdown, readSteps } from '../language/markdown.ts'
+import { innermostCommand } from '../language/which-command.ts'
 
-/** Between two commands, so that the cause is seen before the effect. */
+/** The pause between two commands, so that the student sees each cause before its effect. */
 export const PACE_MS = 400
-/** Of people who want to understand; novels go twice as fast. */
-const WORDS_A_MINUTE = 130
+/** Reading speed for study, about half of that for fiction. */
+const WORDS_PER_MINUTE = 130
 const CHOOSING_MS = 15_000
-/** A command that the student finds and types. */
+/** Time for the student to work out and type one command. */
 const TYPING_MS = 10_000
-/** What is expected is mostly so already. */
-const SOON_MS = 150
-/** Who grants more time than usual expects to need some: of the shipped labs' grants this share is used, and never more than so much. */
-const GRANT_SHARE = 0.08
-const LONGEST_GRANT_MS = 8_000
-/** All copies compared, again and again. */
+/** Most expectations already hold when they are first checked. */
+const TYPICAL_EXPECT_MS = 150
+/** The fraction of an above-default `within` timeout that the bundled labs actually use. */
+const TIMEOUT_USED_FRACTION = 0.08
+const MAX_EXPECT_WAIT_MS = 8_000
+/** Time for a live check, which compares all replicas repeatedly. */
 const LIVE_CHECK_MS = 1_500
 const FRESH_CLUSTER_MS = 1_500
 const COMMAND_MS = 40
 
-/** From `wait`, `at` and `for`; the rest by rule of thumb. */
-export function blockMs({ steps }: LabBlock): number {
-  return steps.reduce((sum, { command }) => (command.background ? sum : ended(command, sum)), 0)
+/** Uses the durations of `wait`, `at` and `for`, and fixed estimates for other commands. */
+export function estimateBlockMs({ steps }: LabBlock): number {
+  return steps.reduce((sum, { command }) => (command.background ? sum : endTimeMs(command, sum)), 0)
 }
 
-function ended(command: ParsedCommand, sinceMs: number): number {
-  if (command.name === 'at') return ended(innermost(command), Math.max(sinceMs, command.ms))
+function endTimeMs(command: ParsedCommand, sinceMs: number): number {
+  if (command.name === 'at') return endTimeMs(innermostCommand(command), Math.max(sinceMs, command.ms))
   return sinceMs + commandMs(command)
 }
 
@@ -41,19 +41,19 @@ function commandMs(command: ParsedCommand): number {
   const { time } = command.expectation
   if (time === null) return LIVE_CHECK_MS
   if (time.kind === 'for') return time.ms
-  const soonMs = time.ms <= DEFAULT_WITHIN_MS ? SOON_MS : Math.min(LONGEST_GRANT_MS, time.ms * GRANT_SHARE)
-  return soonMs + (time.steadyMs ?? 0)
+  const waitMs = time.ms <= DEFAULT_WITHIN_MS ? TYPICAL_EXPECT_MS : Math.min(MAX_EXPECT_WAIT_MS, time.ms * TIMEOUT_USED_FRACTION)
+  return waitMs + (time.steadyMs ?? 0)
 }
 
 /**
- * A lesson from its first word to its last check, for somebody who reads all of it. `runMs`: what it takes without a reader. Works on the plain
- * text, since whoever lists many lessons has no time to understand each.
+ * Estimates a whole lesson, including reading time. `runMs` is its duration without a reader. Uses only the Markdown structure, because
+ * fully parsing every lesson would slow down the listing.
  */
-export function lessonMs(text: string, runMs: number): number {
+export function estimateLessonMs(text: string, runMs: number): number {
   return readMarkdown(text).reduce((sum, piece) => sum + pieceMs(piece), runMs)
 }
 
-function pieceMs(piece: Piece): number {
+function pieceMs(piece: MarkdownPiece): number {
   switch (piece.kind) {
     case 'front':
       return 0
@@ -76,5 +76,5 @@ function stepsMs(lines: readonly string[]): number {
 }
 
 function readingMs(text: string): number {
-  return ((text.match(/\S+/g)?.length ?? 0) / WORDS_A_MINUTE) * 60_000
+  return ((text.match(/\S+/g)?.length ?? 0) / WORDS_PER_MINUTE) * 60_000
 }

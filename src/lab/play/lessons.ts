@@ -1,60 +1,60 @@
-/** The lessons that come with the package, in the order in which one would take them, and how far somebody is with each. */
+/** The catalogue of bundled lessons in course order, with the user's progress, and its text listing. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { toType } from '../../to-type.ts'
-import { nearest } from '../language/nearest.ts'
-import { movedLessons, themeTitles, type Week, weeks } from '../suites/course.ts'
+import { commandHint } from '../../to-type.ts'
+import { nearestWord } from '../language/nearest.ts'
+import { type CourseWeek, movedLessons, readCourseWeeks, themeTitles } from '../suites/course.ts'
 import { type LabSource, readLabs } from '../suites/lab-files.ts'
-import { labsFolder, meantPath, shippedName } from '../suites/shipped-labs.ts'
+import { bundledLabName, labsFolder, resolveLabPath } from '../suites/shipped-labs.ts'
 import { UsageError } from '../usage-error.ts'
-import { lessonMs } from './estimate.ts'
+import { estimateLessonMs } from './estimate.ts'
 import { type LessonProgress, learntOf } from './progress.ts'
 import type { NextLesson } from './types.ts'
 
-/** The width of a terminal that nobody has made larger. */
+/** The default terminal width. */
 const COLUMNS = 80
-/** Under the name of a lesson, and a little further in. */
-const UNDER_NAME = ' '.repeat(12)
+/** Indents a wrapped line slightly further than the lesson name. */
+const CONTINUATION_INDENT = ' '.repeat(12)
 
 export interface LessonInfo {
-  /** `election/split-vote` */
+  /** The lesson's path without extension, such as `election/split-vote`. */
   readonly name: string
-  /** The folder; empty for one beside the folders. */
+  /** The lesson's folder, or empty for a top-level lesson. */
   readonly theme: string
   /** The heading in the course: `Week 2: Elections`. */
   readonly week: string
   readonly title: string
-  /** For somebody who reads all of it; one at least. */
+  /** Estimated duration including reading, at least 1. */
   readonly minutes: number
-  /** Null: never played. */
+  /** Null if the lesson was never played. */
   readonly progress: LessonProgress | null
 }
 
-/** `progress` by name. */
+/** `progress` is keyed by lesson name. */
 export function lessonList(progress: ReadonlyMap<string, LessonProgress>): readonly LessonInfo[] {
   const before = new Map<string, LessonProgress[]>()
   for (const [old, name] of movedLessons()) {
-    const known = progress.get(old)
-    if (known !== undefined) before.set(name, [...(before.get(name) ?? []), known])
+    const oldProgress = progress.get(old)
+    if (oldProgress !== undefined) before.set(name, [...(before.get(name) ?? []), oldProgress])
   }
-  return weeks().flatMap(({ title: week, lessons }) =>
+  return readCourseWeeks().flatMap(({ title: week, lessons }) =>
     lessons.map(({ name, title, seconds }) => ({
       name,
       theme: name.includes('/') ? name.slice(0, name.indexOf('/')) : '',
       week,
       title,
-      minutes: Math.max(1, Math.round(lessonMs(textOf(name), seconds * 1000) / 60_000)),
-      progress: farthest(progress.get(name) ?? null, before.get(name) ?? []),
+      minutes: Math.max(1, Math.round(estimateLessonMs(readLessonText(name), seconds * 1000) / 60_000)),
+      progress: bestProgress(progress.get(name) ?? null, before.get(name) ?? []),
     })),
   )
 }
 
-/** Who has finished a lesson that moved here has finished this one. */
-function farthest(own: LessonProgress | null, before: readonly LessonProgress[]): LessonProgress | null {
+/** A lesson counts as finished if it was finished under an earlier name. */
+function bestProgress(own: LessonProgress | null, before: readonly LessonProgress[]): LessonProgress | null {
   return [own, ...before].find((one) => one !== null && isFinished(one)) ?? own ?? before[0] ?? null
 }
 
-function textOf(name: string): string {
+function readLessonText(name: string): string {
   try {
     return readFileSync(join(labsFolder(), `${name}.md`), 'utf8')
   } catch {
@@ -63,55 +63,54 @@ function textOf(name: string): string {
 }
 
 /**
- * The first that is not finished after this one, else before it; where all are, the first that is not learnt; null when all are. `after` null: from
- * the beginning, what was begun first.
+ * Returns the first unfinished lesson following `after`, wrapping around, or else the first with a question still unanswered, or else null.
+ * If `after` is null, a lesson in progress takes priority.
  */
 export function nextLesson(lessons: readonly LessonInfo[], after: string | null): NextLesson | null {
   const at = lessons.findIndex(({ name }) => name === after)
-  const turned = [...lessons.slice(at + 1), ...lessons.slice(0, Math.max(0, at))]
-  const open = turned.filter(({ progress }) => progress === null || !isFinished(progress))
-  const begun = after === null ? open.find(({ progress }) => progress !== null) : undefined
-  const next = begun ?? open[0] ?? turned.find(({ progress }) => progress === null || !isLearnt(progress))
+  const rotated = [...lessons.slice(at + 1), ...lessons.slice(0, Math.max(0, at))]
+  const unfinished = rotated.filter(({ progress }) => progress === null || !isFinished(progress))
+  const begun = after === null ? unfinished.find(({ progress }) => progress !== null) : undefined
+  const next = begun ?? unfinished[0] ?? rotated.find(({ progress }) => progress === null || !isLearnt(progress))
   return next === undefined ? null : { name: next.name, title: next.title }
 }
 
-/** What begins it: at the prompt of a lab, or in a shell. */
+/** Returns the command that starts a lesson, for the lab prompt or for a shell. */
 export function playLine({ name }: Pick<NextLesson, 'name'>, at: 'prompt' | 'shell'): string {
-  return at === 'prompt' ? `play ${name}` : toType(`splitbrain play ${name}`)
+  return at === 'prompt' ? `play ${name}` : commandHint(`splitbrain play ${name}`)
 }
 
-/** By name, as `play` takes them. */
 export function lessonNames(): readonly string[] {
-  return weeks().flatMap(({ lessons }) => lessons.map(({ name }) => name))
+  return readCourseWeeks().flatMap(({ lessons }) => lessons.map(({ name }) => name))
 }
 
-/** The lesson that somebody meant who wrote its name wrong, or without its theme. */
-export function meantLesson(name: string): string | undefined {
+/** Suggests a lesson for a name that is misspelled or lacks its theme. */
+export function suggestLesson(name: string): string | undefined {
   const names = lessonNames()
-  return names.find((one) => one.endsWith(`/${name}`)) ?? nearest(name, names)
+  return names.find((one) => one.endsWith(`/${name}`)) ?? nearestWord(name, names)
 }
 
-/** Throws UsageError for what is not one lab that can be read, with the one that was meant. */
+/** Throws UsageError, with a suggestion, unless `file` names exactly one readable lab. */
 export function readLesson(file: string): LabSource {
-  if (!existsSync(meantPath(file))) {
-    const meant = meantLesson(file)
+  if (!existsSync(resolveLabPath(file))) {
+    const suggestion = suggestLesson(file)
     throw new UsageError(
-      meant === undefined
-        ? `there is no lesson ${file}; ${toType('splitbrain learn')} lists them`
-        : `there is no ${file}. Did you mean ${meant}?`,
+      suggestion === undefined
+        ? `there is no lesson ${file}; ${commandHint('splitbrain learn')} lists them`
+        : `there is no ${file}. Did you mean ${suggestion}?`,
     )
   }
   const sources = readLabs({ paths: [file], stdin: null, tags: [] })
   const [source] = sources
   if (source !== undefined && sources.length === 1) return source
-  const some = sources.slice(0, 3).map((one) => shippedName(resolve(one.file)) ?? one.file)
+  const examples = sources.slice(0, 3).map((one) => bundledLabName(resolve(one.file)) ?? one.file)
   throw new UsageError(
-    `play takes one lab, and ${file} holds ${sources.length}: ${some.join(' ')}${sources.length > some.length ? ' …' : ''}`,
+    `play takes one lab, and ${file} holds ${sources.length}: ${examples.join(' ')}${sources.length > examples.length ? ' …' : ''}`,
   )
 }
 
-/** For whoever would give something up for it: null where it can be played, else what to tell. */
-export function whyNoLesson(file: string): string | null {
+/** Returns why the lesson cannot be played, or null. Lets a caller check before it closes the current lab. */
+export function lessonLoadError(file: string): string | null {
   try {
     readLesson(file)
     return null
@@ -121,41 +120,37 @@ export function whyNoLesson(file: string): string | null {
   }
 }
 
-/** The course as people read it: by weeks, with minutes and progress, what is still to come, and what to take next. */
-export function lessonLines(lessons: readonly LessonInfo[], course = weeks()): readonly string[] {
+/** Formats the whole course by week, with durations, progress, planned lessons and the next lesson. */
+export function lessonLines(lessons: readonly LessonInfo[], course = readCourseWeeks()): readonly string[] {
   const titles = [...new Set([...course.map(({ title }) => title), ...lessons.map(({ week }) => week)])]
   const parts = titles.map((title) => weekRows(lessons, title, course)).filter((rows) => rows.length > 0)
-  return [...parts.flatMap((rows, at) => (at === 0 ? rows : ['', ...rows])), '', ...whereOneIs(lessons, 'shell')]
+  return [...parts.flatMap((rows, at) => (at === 0 ? rows : ['', ...rows])), '', ...progressSummary(lessons, 'shell')]
 }
 
-/**
- * For a prompt, where all of them would not fit: the week of the next lesson, or what is named, a week by its number or a theme. Null: there is
- * none of that name.
- */
-export function someLines(
+/** Formats one week (by number) or one theme; by default the week of the next lesson. Returns null if nothing matches. */
+export function weekOrThemeLines(
   lessons: readonly LessonInfo[],
-  named: string | null,
-  course = weeks(),
+  query: string | null,
+  course = readCourseWeeks(),
   at: 'prompt' | 'shell' = 'prompt',
 ): readonly string[] | null {
   const next = nextLesson(lessons, null)
-  const of = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
+  const rowsOfWeek = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
   const rows =
-    named === null
-      ? of(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
-      : /^\d+$/.test(named)
-        ? of(lessons.find(({ week }) => week.startsWith(`Week ${Number(named)}:`))?.week)
-        : themeRows(lessons, named)
+    query === null
+      ? rowsOfWeek(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
+      : /^\d+$/.test(query)
+        ? rowsOfWeek(lessons.find(({ week }) => week.startsWith(`Week ${Number(query)}:`))?.week)
+        : themeRows(lessons, query)
   if (rows.length === 0) return null
   return [
     ...rows,
     '',
-    ...filled('learn 2 shows week 2; learn THEME a theme:', themesOf(lessons).filter(Boolean), '  '),
-    ...whereOneIs(lessons, at),
+    ...wrapPieces('learn 2 shows week 2; learn THEME a theme:', themesOf(lessons).filter(Boolean), '  '),
+    ...progressSummary(lessons, at),
   ]
 }
 
-/** In the order of their first lessons. */
 export function themesOf(lessons: readonly LessonInfo[]): readonly string[] {
   return [...new Set(lessons.map(({ theme }) => theme))]
 }
@@ -165,11 +160,11 @@ function themeRows(lessons: readonly LessonInfo[], theme: string): readonly stri
   return own.length === 0 ? [] : [themeTitles().get(theme) ?? theme, ...rowsOf(own)]
 }
 
-function weekRows(lessons: readonly LessonInfo[], title: string, course: readonly Week[]): readonly string[] {
+function weekRows(lessons: readonly LessonInfo[], title: string, course: readonly CourseWeek[]): readonly string[] {
   const coming = course.find((week) => week.title === title)?.coming ?? []
   const rows = [
     ...rowsOf(lessons.filter(({ week }) => week === title)),
-    ...coming.flatMap((what) => filled('  coming ', what.split(' '), UNDER_NAME)),
+    ...coming.flatMap((what) => wrapPieces('  coming ', what.split(' '), CONTINUATION_INDENT)),
   ]
   return rows.length === 0 ? [] : [title, ...rows]
 }
@@ -177,15 +172,14 @@ function weekRows(lessons: readonly LessonInfo[], title: string, course: readonl
 function rowsOf(lessons: readonly LessonInfo[]): readonly string[] {
   const width = Math.max(0, ...lessons.map(({ name }) => name.length))
   return lessons.flatMap((lesson) => {
-    const head = `${mark(lesson)} ${`${lesson.minutes}`.padStart(2)} min  `
-    // A long title gives up its column before it takes a second line.
-    const room = Math.min(width, COLUMNS - head.length - 2 - lesson.title.length)
-    return filled(`${head}${lesson.name.padEnd(room)} `, [lesson.title, ...told(lesson)], UNDER_NAME)
+    const head = `${statusGlyph(lesson)} ${`${lesson.minutes}`.padStart(2)} min  `
+    // Give up column alignment before wrapping a long title.
+    const nameWidth = Math.min(width, COLUMNS - head.length - 2 - lesson.title.length)
+    return wrapPieces(`${head}${lesson.name.padEnd(nameWidth)} `, [lesson.title, ...progressLabel(lesson)], CONTINUATION_INDENT)
   })
 }
 
-/** Each piece goes behind the one before it, or whole to a new line where it does not fit. */
-function filled(first: string, pieces: readonly string[], indent: string): readonly string[] {
+function wrapPieces(first: string, pieces: readonly string[], indent: string): readonly string[] {
   const lines: string[] = []
   let line = first
   for (const piece of pieces) {
@@ -196,42 +190,42 @@ function filled(first: string, pieces: readonly string[], indent: string): reado
   return [...lines, line]
 }
 
-function whereOneIs(lessons: readonly LessonInfo[], at: 'prompt' | 'shell'): readonly string[] {
+function progressSummary(lessons: readonly LessonInfo[], at: 'prompt' | 'shell'): readonly string[] {
   const finished = lessons.filter(({ progress }) => progress !== null && isFinished(progress))
   const learnt = finished.filter(({ progress }) => progress !== null && isLearnt(progress)).length
-  const open = finished.length - learnt
+  const unfinished = finished.length - learnt
   const next = nextLesson(lessons, null)
   const offer = (one: NonNullable<typeof next>): readonly string[] => {
     const about = `${one.title}, ${lessons.find(({ name }) => name === one.name)?.minutes ?? 0} min`
-    // A shell breaks what is longer than its lines in the middle of a word, and the command is long in a clone.
+    // In a shell the command gets its own line, because it is long in a git clone and the terminal would wrap it mid-word.
     return at === 'prompt'
-      ? filled(`next: ${playLine(one, at)}  `, [`(${about})`], '      ')
+      ? wrapPieces(`next: ${playLine(one, at)}  `, [`(${about})`], '      ')
       : [`next: ${playLine(one, at)}`, `      ${about}`]
   }
   return [
-    `${finished.length} of ${lessons.length} finished${open === 0 ? '' : `, and in ${open} of them a question is still open (○)`}`,
-    ...(open === 0 ? [] : ['○ run: played to its end   ✓ learnt: and every question answered rightly']),
-    ...(next === null ? [`You have been through all of them. ${toType('splitbrain new FILE')} begins one of your own.`] : offer(next)),
+    `${finished.length} of ${lessons.length} finished${unfinished === 0 ? '' : `, and in ${unfinished} of them a question is still open (○)`}`,
+    ...(unfinished === 0 ? [] : ['○ run: played to its end   ✓ learnt: and every question answered rightly']),
+    ...(next === null ? [`You have been through all of them. ${commandHint('splitbrain new FILE')} begins one of your own.`] : offer(next)),
   ]
 }
 
-/** Been to its end, and every step went as it should. */
+/** Whether the lesson was played to the end with every block passing. */
 function isFinished({ finishedAt, steps, of }: LessonProgress): boolean {
   return finishedAt !== null && steps === of
 }
 
-/** And each of its questions was answered rightly, the first time or at the end. */
+/** Whether the lesson is finished and every question was answered correctly, at first or in the closing review. */
 function isLearnt(progress: LessonProgress): boolean {
   return isFinished(progress) && learntOf(progress) === progress.asked
 }
 
-function mark({ progress }: LessonInfo): string {
+function statusGlyph({ progress }: LessonInfo): string {
   if (progress === null) return ' '
   if (isLearnt(progress)) return '✓'
   return isFinished(progress) ? '○' : '·'
 }
 
-function told({ progress }: LessonInfo): readonly string[] {
+function progressLabel({ progress }: LessonInfo): readonly string[] {
   if (progress === null) return []
   const { steps, of, right, asked } = progress
   const parts = [

@@ -1,39 +1,44 @@
-/** Whether a student's command is the one that a lesson means: the nodes count, not how they are named. */
+/**
+ * Decides whether a student's command is equivalent to the one a lesson asks for. Node sets are compared by the nodes they resolve to, not
+ * by their spelling.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
-import { seeded } from '../../machine/random.ts'
+import { seededRandom } from '../../machine/random.ts'
 import type { ParsedCommand, SetExpr, SetItem } from '../language/ast.ts'
 import { resolveGroups, type SetContext } from '../language/resolve.ts'
 
 /**
- * `written`: it is the lesson's command in other words, or without its limits of time. `typed`: the lesson leaves a choice, such as any
- * follower, and this is one. Null: another command.
+ * Returns `written` if the command equals the lesson's apart from spelling and timeouts, `typed` if it is a valid instance of a wildcard
+ * such as `follower`, and null if it differs.
  */
-export function meant(wanted: ParsedCommand, typed: ParsedCommand, context: SetContext): 'written' | 'typed' | null {
+export function matchCommand(wanted: ParsedCommand, typed: ParsedCommand, context: SetContext): 'written' | 'typed' | null {
   if (wanted.text === typed.text) return 'written'
   const [want, have] = [setsIn(wanted), setsIn(typed)]
-  if (plain(wanted) !== plain(typed) || want.length !== have.length) return null
-  const own: SetContext = { ...context, random: seeded('meant') }
+  if (canonicalForm(wanted) !== canonicalForm(typed) || want.length !== have.length) return null
+  const fixedContext: SetContext = { ...context, random: seededRandom('meant') }
   const found = want.map(
-    (groups, i) => compared(groups, have[i] ?? [], own) ?? (mayTurn(groups) ? compared(groups, turned(have[i]), own) : null),
+    (groups, i) =>
+      matchGroups(groups, have[i] ?? [], fixedContext) ??
+      (isSymmetric(groups) ? matchGroups(groups, reversed(have[i]), fixedContext) : null),
   )
   if (found.includes(null)) return null
   return found.includes('typed') ? 'typed' : 'written'
 }
 
-/** Sets that are resolved together, since `rest` means what the others leave out. */
+/** Node sets that must be resolved together, because `rest` means the nodes that the other sets omit. */
 type Groups = readonly SetExpr[] & { readonly oneWay?: boolean }
 
-/** How long something may take is the lesson's affair. */
-const LEFT_OUT: ReadonlySet<string> = new Set(['text', 'column', 'background', 'timeoutMs', 'groups', 'from', 'to'])
+/** Fields that the comparison ignores. Timeouts are the lesson's choice, and node sets are compared separately. */
+const IGNORED_FIELDS: ReadonlySet<string> = new Set(['text', 'column', 'background', 'timeoutMs', 'groups', 'from', 'to'])
 
 function isSet(value: unknown): value is SetExpr {
   return typeof value === 'object' && value !== null && 'items' in value && Array.isArray(value.items)
 }
 
-/** The command without its nodes; settings in any order are the same. */
-function plain(command: ParsedCommand): string {
+/** Serialises a command without its node sets, and with its settings sorted. */
+function canonicalForm(command: ParsedCommand): string {
   return JSON.stringify(command, (key, value: unknown) => {
-    if (LEFT_OUT.has(key) || isSet(value)) return undefined
+    if (IGNORED_FIELDS.has(key) || isSet(value)) return undefined
     return key === 'settings' && Array.isArray(value) ? value.map((one: unknown) => JSON.stringify(one)).sort() : value
   })
 }
@@ -47,51 +52,52 @@ function setsIn(value: unknown): readonly Groups[] {
   return Object.values(value).flatMap(setsIn)
 }
 
-/** Two sides may stand in either order, unless messages are cut in one direction alone. */
-function mayTurn(groups: Groups): boolean {
+/** The two sides of a link fault may be swapped, unless the fault is one-way. */
+function isSymmetric(groups: Groups): boolean {
   return groups.length === 2 && groups.oneWay !== true
 }
 
-function turned(groups: Groups | undefined): Groups {
+function reversed(groups: Groups | undefined): Groups {
   return [...(groups ?? [])].reverse()
 }
 
-const isOpen = ({ kind }: SetItem): boolean => kind === 'follow' || kind === 'followAll' || kind === 'random'
+const isWildcard = ({ kind }: SetItem): boolean => kind === 'follow' || kind === 'followAll' || kind === 'random'
 
-function compared(wanted: Groups, typed: Groups, context: SetContext): 'written' | 'typed' | null {
+function matchGroups(wanted: Groups, typed: Groups, context: SetContext): 'written' | 'typed' | null {
   if (wanted.length !== typed.length) return null
-  if (typed.some(({ items }) => items.some(isOpen))) return sameWords(wanted, typed, context) ? 'written' : null
+  if (typed.some(({ items }) => items.some(isWildcard))) return sameWildcards(wanted, typed, context) ? 'written' : null
   const [want, have] = [resolveGroups(wanted, context, false), resolveGroups(typed, context, false)]
   if (!want.ok || !have.ok) return null
-  if (!wanted.some(({ items }) => items.some(isOpen))) return JSON.stringify(want.groups) === JSON.stringify(have.groups) ? 'written' : null
-  const fits = wanted.every(({ items }, i) => isChoice(items, have.groups[i] ?? [], want.groups[i]?.length ?? 0, context))
+  if (!wanted.some(({ items }) => items.some(isWildcard)))
+    return JSON.stringify(want.groups) === JSON.stringify(have.groups) ? 'written' : null
+  const fits = wanted.every(({ items }, i) => isValidChoice(items, have.groups[i] ?? [], want.groups[i]?.length ?? 0, context))
   return fits ? 'typed' : null
 }
 
-/** Both leave the same choice to the lab, beside the same nodes. */
-function sameWords(wanted: Groups, typed: Groups, context: SetContext): boolean {
-  const words = ({ items }: SetExpr): string => {
-    const count = (kind: SetItem['kind']): number => items.reduce((sum, item) => sum + (item.kind === kind ? howMany(item) : 0), 0)
-    return [sure(items, context), count('follow') + count('followAll'), count('random'), count('rest')].join(' ')
+/** Whether both commands have the same fixed nodes and the same number of each kind of wildcard. */
+function sameWildcards(wanted: Groups, typed: Groups, context: SetContext): boolean {
+  const signature = ({ items }: SetExpr): string => {
+    const count = (kind: SetItem['kind']): number => items.reduce((sum, item) => sum + (item.kind === kind ? nodeCountOf(item) : 0), 0)
+    return [fixedNodes(items, context), count('follow') + count('followAll'), count('random'), count('rest')].join(' ')
   }
-  return wanted.every((set, i) => typed[i] !== undefined && words(set) === words(typed[i]))
+  return wanted.every((set, i) => typed[i] !== undefined && signature(set) === signature(typed[i]))
 }
 
-/** `follower follower` is `followers(2)`. */
-function howMany(item: SetItem): number {
+/** Counts nodes, so that `follower follower` equals `followers(2)`. */
+function nodeCountOf(item: SetItem): number {
   return 'count' in item ? (item.count ?? Number.POSITIVE_INFINITY) : 1
 }
 
-/** The nodes that are named, without what is chosen or left over. */
-function sure(items: readonly SetItem[], context: SetContext): readonly EndpointId[] {
-  const named = items.filter((item) => !isOpen(item) && item.kind !== 'rest')
+/** Resolves the explicitly named nodes, excluding wildcards and `rest`. */
+function fixedNodes(items: readonly SetItem[], context: SetContext): readonly EndpointId[] {
+  const named = items.filter((item) => !isWildcard(item) && item.kind !== 'rest')
   const resolved = resolveGroups([{ items: named, text: '', column: 1 }], context, false)
   return resolved.ok ? resolved.groups.flat() : []
 }
 
-/** These nodes are what the set could have chosen. */
-function isChoice(items: readonly SetItem[], ids: readonly EndpointId[], count: number, context: SetContext): boolean {
-  const named = sure(items, context)
+/** Whether the set expression could have resolved to these nodes. */
+function isValidChoice(items: readonly SetItem[], ids: readonly EndpointId[], count: number, context: SetContext): boolean {
+  const named = fixedNodes(items, context)
   const chosen = ids.filter((id) => !named.includes(id))
   const any = !items.some(({ kind }) => kind === 'follow' || kind === 'followAll')
   const allowed = chosen.every((id) => context.state(id) === 'live' && (any || id !== context.leader))

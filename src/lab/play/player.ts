@@ -1,120 +1,124 @@
-/** Plays a lab file on a running lab: does what the reducer asks for, and tells it what came of it. One thing at a time; never rejects. */
+/** Plays a lesson on a running lab: executes the reducer's effects one at a time and feeds their results back as inputs. Never rejects. */
 import { RunClock } from '../../history/clock.ts'
 import { messageOf } from '../../host/failure.ts'
 import type { Lab } from '../lab.ts'
 import { formatAnswer } from '../language/answers.ts'
 import type { LabBlock, LabRun, LabStep } from '../language/lab-types.ts'
-import { commandWord } from '../language/which-command.ts'
+import { commandNameOfLine } from '../language/which-command.ts'
 import type { RunOptions } from '../run-options.ts'
-import { pause } from '../scope.ts'
-import { BlockDraft } from '../suites/block.ts'
+import { abortableDelay } from '../scope.ts'
+import { BlockState } from '../suites/block.ts'
 import type { LabSource } from '../suites/lab-files.ts'
-import type { Witness } from '../suites/witness.ts'
+import type { IncidentCollector } from '../suites/witness.ts'
 import type { LabEvent } from '../types.ts'
 import { UsageError } from '../usage-error.ts'
-import { lessonOf, progressOf } from './lesson.ts'
+import { createLesson, progressOf } from './lesson.ts'
 import type { LessonProgress } from './progress.ts'
-import { Rebuilding } from './rebuilding.ts'
-import { reducePlay, startPlay, todoOf } from './reduce.ts'
-import { holdsTodo, solutionOf } from './solution.ts'
-import { openStage, type Stage } from './stage.ts'
-import type { Changes } from './standing.ts'
-import { isWrite, StudentWatch } from './student-watch.ts'
-import { Tasks } from './tasks.ts'
-import type { NextLesson, PlayEffect, PlayInput, PlayState, Rebuild } from './types.ts'
-import { verdictOn } from './verdict.ts'
+import { RebuildProgress } from './rebuilding.ts'
+import { findTodoIndex, reducePlay, startPlay } from './reduce.ts'
+import { exportSubmission, lessonHasTodo } from './solution.ts'
+import { type LessonCluster, openLessonCluster } from './stage.ts'
+import type { StudentChanges } from './standing.ts'
+import { isWriteCommand, StudentChangeTracker } from './student-watch.ts'
+import { LessonTaskTracker } from './tasks.ts'
+import type { NextLesson, PlayEffect, PlayInput, PlayState, RebuildPlan } from './types.ts'
+import { runLessonChecks } from './verdict.ts'
 
 export interface PlayerOptions {
   readonly source: LabSource
   readonly labRun: LabRun
-  /** What the lab was opened with, and is again for `r`. */
+  /** The options that the lab was opened with. A retry (`r`) reuses them. */
   readonly run: RunOptions
-  /** The place of the heading at which the set-up ends, or null. */
+  /** Index of the heading to fast-forward to (`--until`), or null. */
   readonly until: number | null
-  /** Between two commands, milliseconds. */
   readonly paceMs: number
-  keep(progress: LessonProgress): void
+  saveProgress(progress: LessonProgress): void
   next(): NextLesson | null
 }
 
-/** A restarted node is back, and a missed one noticed, in less. */
-const MEND_MS = 5_000
-const RESET_LOOK_MS = 50
+/** Long enough for a restarted node to rejoin and for a missing one to be detected. */
+const REPAIR_TIMEOUT_MS = 5_000
+const RESET_POLL_MS = 50
 
-/** A name that was given outside the todo may mean nothing on a fresh cluster: what judges the todo says what is missing. */
-function toleratingSlips(error: unknown): void {
+/**
+ * A replayed command may use a variable that does not exist on the fresh cluster. Ignore that: the todo's checks report what is missing.
+ */
+function ignoreUsageError(error: unknown): void {
   if (!(error instanceof UsageError)) throw error
 }
 
-export class Player {
+export class LessonPlayer {
   readonly #options: PlayerOptions
   readonly #listeners = new Set<() => void>()
   readonly #clock = new RunClock()
-  readonly #drafts = new Map<number, BlockDraft>()
-  readonly #student = new StudentWatch()
-  readonly #tasks = new Tasks()
+  readonly #drafts = new Map<number, BlockState>()
+  readonly #student = new StudentChangeTracker()
+  readonly #tasks = new LessonTaskTracker()
   #state: PlayState
-  #stage: Stage | null = null
-  /** Effects follow one another. */
-  #work: Promise<void> = Promise.resolve()
+  #stage: LessonCluster | null = null
+  #effectQueue: Promise<void> = Promise.resolve()
 
   constructor(options: PlayerOptions) {
     this.#options = options
-    this.#state = startPlay(lessonOf(options.source, options.labRun), options.until, Math.floor(Math.random() * 2 ** 32))
+    this.#state = startPlay(createLesson(options.source, options.labRun), options.until, Math.floor(Math.random() * 2 ** 32))
   }
 
   get state(): PlayState {
     return this.#state
   }
 
-  /** Answers how to stop listening. */
-  listen(changed: () => void): () => void {
-    this.#listeners.add(changed)
-    return () => this.#listeners.delete(changed)
+  /** Returns a function that unsubscribes. */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
   }
 
-  /** The cluster is there: the lesson may begin. */
+  /** Starts the lesson once the cluster is up. */
   begin(lab: Lab): void {
-    lab.on('event', (event) => this.#hear(lab, event))
-    if (holdsTodo(this.#state)) lab.handout = () => solutionOf(this.#state, this.#options.source.text, (at) => this.#student.linesIn(at))
-    this.#do(async () => {
-      await this.#set(lab)
-      this.#take({ type: 'opened' })
+    lab.on('event', (event) => this.#onLabEvent(lab, event))
+    if (lessonHasTodo(this.#state))
+      lab.handout = () => exportSubmission(this.#state, this.#options.source.text, (at) => this.#student.linesIn(at))
+    this.#enqueue(async () => {
+      await this.#setUpStage(lab)
+      this.#dispatch({ type: 'opened' })
     })
   }
 
-  /** An empty Enter. */
-  goOn(): void {
-    this.#take({ type: 'go-on', changes: this.#changes() })
+  /** Handles Enter on an empty prompt. */
+  advance(): void {
+    this.#dispatch({ type: 'go-on', changes: this.#changes() })
   }
 
-  /** A line of the student's, before the lab has it. True: the lab shall not have it, since it is the answer to a task or a wrong attempt at one. */
-  typed(text: string): boolean {
+  /**
+   * Inspects a typed line before the lab runs it. Returns true to withhold it from the lab, because it answers a task or is a wrong attempt
+   * at one.
+   */
+  interceptLine(text: string): boolean {
     const { phase, lesson } = this.#state
     const part = phase.kind === 'ready' ? lesson.parts[phase.at] : undefined
     const step = part?.kind === 'lab' ? part.steps[0] : undefined
-    const typed = this.#tasks.typed(text, step === undefined || this.#stage === null ? null : { lab: this.#stage.lab, step })
-    if (typed === 'held') this.#take({ type: 'turn-missed', held: text })
-    if (typed === 'missed') this.#take({ type: 'turn-missed' })
-    if (typed === 'done-early') this.goOn()
+    const typed = this.#tasks.classifyLine(text, step === undefined || this.#stage === null ? null : { lab: this.#stage.lab, step })
+    if (typed === 'held') this.#dispatch({ type: 'turn-missed', held: text })
+    if (typed === 'missed') this.#dispatch({ type: 'turn-missed' })
+    if (typed === 'done-early') this.advance()
     return typed !== 'missed' && typed !== 'no-task'
   }
 
-  /** Every other key that means something. */
-  say(input: Extract<PlayInput, { type: 'as-it-is' | 'retry' | 'explain' | 'choose' | 'stop' }>): void {
-    if (input.type === 'as-it-is' && this.#state.phase.kind === 'changed' && this.#stage !== null) this.#student.keep(this.#stage.lab)
-    this.#take(input)
+  handleInput(input: Extract<PlayInput, { type: 'as-it-is' | 'retry' | 'explain' | 'choose' | 'stop' }>): void {
+    if (input.type === 'as-it-is' && this.#state.phase.kind === 'changed' && this.#stage !== null)
+      this.#student.acceptKeepingVariables(this.#stage.lab)
+    this.#dispatch(input)
   }
 
-  /** Resolves when nothing is under way any more. */
+  /** Resolves when the effect queue is empty. */
   async settled(): Promise<void> {
-    for (let work = this.#work; ; work = this.#work) {
+    for (let work = this.#effectQueue; ; work = this.#effectQueue) {
       await work
-      if (work === this.#work) return
+      if (work === this.#effectQueue) return
     }
   }
 
-  #take(input: PlayInput): void {
+  #dispatch(input: PlayInput): void {
     const { state, effects } = reducePlay(this.#state, input)
     this.#state = state
     for (const effect of effects) this.#perform(effect)
@@ -122,81 +126,82 @@ export class Player {
   }
 
   #perform(effect: PlayEffect): void {
-    if (effect.type === 'keep') this.#options.keep(progressOf(this.#state, new Date().toISOString()))
+    if (effect.type === 'keep') this.#options.saveProgress(progressOf(this.#state, new Date().toISOString()))
     else if (effect.type === 'do-turn') this.#tasks.skip()
-    else if (effect.type === 'stop') this.#begunDraft(effect.at).stop('you stopped it before its end')
+    else if (effect.type === 'stop') this.#currentDraft(effect.at).stop('you stopped it before its end')
     else {
-      // There before its turn comes, so that it can be stopped from the first moment.
-      if (effect.type === 'run') this.#draft(effect.at)
-      this.#do(() => this.#act(effect))
+      // Create the draft before the effect is dequeued, so that the block can be stopped immediately.
+      if (effect.type === 'run') this.#newDraft(effect.at)
+      this.#enqueue(() => this.#runEffect(effect))
     }
   }
 
-  #do(work: () => Promise<void>): void {
-    this.#work = this.#work.then(work).catch((error: unknown) => {
-      // Whoever leaves in the middle need not hear what came of it; a fresh cluster that does not come up closes the lab by itself.
-      if (this.#stage?.lab.stopped.aborted === true && !this.#quiet) return
-      this.#take({ type: 'broke', why: messageOf(error) })
+  #enqueue(work: () => Promise<void>): void {
+    this.#effectQueue = this.#effectQueue.then(work).catch((error: unknown) => {
+      // Ignore errors after the user has quit. During a rebuild they are still reported, because a cluster that fails to start also closes
+      // the lab.
+      if (this.#stage?.lab.stopped.aborted === true && !this.#isRebuilding) return
+      this.#dispatch({ type: 'broke', why: messageOf(error) })
     })
   }
 
-  async #act(effect: Exclude<PlayEffect, { type: 'keep' | 'stop' | 'do-turn' }>): Promise<void> {
+  async #runEffect(effect: Exclude<PlayEffect, { type: 'keep' | 'stop' | 'do-turn' }>): Promise<void> {
     const stage = this.#stage
     if (stage === null || stage.lab.stopped.aborted) return
     switch (effect.type) {
       case 'run':
         return this.#run(stage, effect.at)
       case 'begin-todo':
-        this.#student.begin(effect.at)
-        return stage.runner.begin(this.#draft(effect.at))
+        this.#student.beginTodo(effect.at)
+        return stage.runner.begin(this.#newDraft(effect.at))
       case 'end-todo':
         return this.#endTodo(stage, effect.at)
       case 'mend':
-        return this.#mend(stage, effect.changes)
+        return this.#repair(stage, effect.changes)
       case 'rebuild':
         return this.#rebuild(stage, effect)
       case 'judge':
-        return this.#judge(stage)
+        return this.#runFinalChecks(stage)
     }
   }
 
-  async #set(lab: Lab): Promise<Stage> {
-    const stage = await openStage(lab, this.#options.labRun, this.#clock, {
-      before: (on, block, step) => this.#before(on, block, step),
-      judged: (block, { line, passed, actual }) => {
+  async #setUpStage(lab: Lab): Promise<LessonCluster> {
+    const stage = await openLessonCluster(lab, this.#options.labRun, this.#clock, {
+      beforeStep: (on, block, step) => this.#beforeStep(on, block, step),
+      onStepChecked: (block, { line, passed, actual }) => {
         const answer = actual === '' ? [] : actual.split('\n')
-        if (!this.#quiet) this.#take({ type: 'step-ended', at: this.#placeOf(block), line, passed, answer })
+        if (!this.#isRebuilding) this.#dispatch({ type: 'step-ended', at: this.#indexOf(block), line, passed, answer })
       },
-      over: (block, { stalls }) => this.#take({ type: 'block-over', at: this.#placeOf(block), result: block.result(stalls) }),
+      onBlockSettled: (block, { stalls }) => this.#dispatch({ type: 'block-over', at: this.#indexOf(block), result: block.result(stalls) }),
     })
     this.#stage = stage
     this.#student.accept(lab)
     return stage
   }
 
-  /** Blocks on the way to where somebody wants to be are not watched. */
-  get #quiet(): boolean {
+  /** Blocks that are replayed during a rebuild run without pacing or step events. */
+  get #isRebuilding(): boolean {
     return this.#state.phase.kind === 'rebuilding'
   }
 
-  async #before(lab: Lab, block: BlockDraft, written: LabStep): Promise<LabStep> {
-    if (this.#quiet) return written
-    if (written !== block.block.steps[0]) await pause(this.#options.paceMs, lab.stopped)
+  async #beforeStep(lab: Lab, block: BlockState, written: LabStep): Promise<LabStep> {
+    if (this.#isRebuilding) return written
+    if (written !== block.block.steps[0]) await abortableDelay(this.#options.paceMs, lab.stopped)
     if (block.stopped.aborted) return written
-    const at = this.#placeOf(block)
-    const step = written.yours === true ? await this.#yours(lab, block, written, at) : written
+    const at = this.#indexOf(block)
+    const step = written.yours === true ? await this.#awaitStudentCommand(lab, block, written, at) : written
     if (block.stopped.aborted) return step
     this.#student.restoreNames(lab)
-    this.#take({ type: 'step-begun', at, line: step.line, command: step.command.text })
+    this.#dispatch({ type: 'step-begun', at, line: step.line, command: step.command.text })
     return step
   }
 
-  #yours(lab: Lab, block: BlockDraft, written: LabStep, at: number): Promise<LabStep> {
+  #awaitStudentCommand(lab: Lab, block: BlockState, written: LabStep, at: number): Promise<LabStep> {
     const stopped = AbortSignal.any([lab.stopped, block.stopped])
-    return this.#tasks.wait(lab, written, stopped, () => this.#take({ type: 'turn-begun', at, line: written.line }))
+    return this.#tasks.wait(lab, written, stopped, () => this.#dispatch({ type: 'turn-begun', at, line: written.line }))
   }
 
-  #placeOf(block: BlockDraft): number {
+  #indexOf(block: BlockState): number {
     return this.#state.lesson.parts.indexOf(block.block)
   }
 
@@ -206,127 +211,129 @@ export class Player {
     return part
   }
 
-  #draft(at: number): BlockDraft {
-    const draft = new BlockDraft(this.#state.lesson.file, this.#blockAt(at), 'compare')
+  #newDraft(at: number): BlockState {
+    const draft = new BlockState(this.#state.lesson.file, this.#blockAt(at), 'compare')
     this.#drafts.set(at, draft)
     return draft
   }
 
-  /** Of the block that runs, or ran last, at this place. */
-  #begunDraft(at: number): BlockDraft {
-    return this.#drafts.get(at) ?? this.#draft(at)
+  #currentDraft(at: number): BlockState {
+    return this.#drafts.get(at) ?? this.#newDraft(at)
   }
 
-  async #run(stage: Stage, at: number): Promise<void> {
+  async #run(stage: LessonCluster, at: number): Promise<void> {
     const { lab, runner, witness } = stage
-    const draft = this.#begunDraft(at)
+    const draft = this.#currentDraft(at)
     await runner.run(draft, () => !lab.stopped.aborted)
-    // A block that was stopped in its `reset` has no cluster until that is over.
-    while (lab.resetting && !lab.stopped.aborted) await pause(RESET_LOOK_MS, lab.stopped)
-    if (!lab.stopped.aborted) this.#student.rest(lab)
-    this.#ended(stage, at, draft, witness)
+    // A block stopped during `reset` has no cluster until the reset completes.
+    while (lab.resetting && !lab.stopped.aborted) await abortableDelay(RESET_POLL_MS, lab.stopped)
+    if (!lab.stopped.aborted) this.#student.endBlock(lab)
+    this.#reportBlockEnded(stage, at, draft, witness)
   }
 
-  async #endTodo(stage: Stage, at: number): Promise<void> {
-    const draft = this.#begunDraft(at)
+  async #endTodo(stage: LessonCluster, at: number): Promise<void> {
+    const draft = this.#currentDraft(at)
     stage.runner.end(draft)
-    // What was done in a todo is to stay.
+    // Changes made in a todo become the new baseline.
     if (!stage.lab.stopped.aborted) this.#student.accept(stage.lab)
-    this.#ended(stage, at, draft, stage.witness)
+    this.#reportBlockEnded(stage, at, draft, stage.witness)
   }
 
-  #ended({ lab }: Stage, at: number, draft: BlockDraft, witness: Witness): void {
+  #reportBlockEnded({ lab }: LessonCluster, at: number, draft: BlockState, witness: IncidentCollector): void {
     if (lab.stopped.aborted) return
-    this.#take({ type: 'block-ended', at, result: draft.result(witness.stalls), changes: this.#changes() })
+    this.#dispatch({ type: 'block-ended', at, result: draft.result(witness.stalls), changes: this.#changes() })
   }
 
-  #hear(lab: Lab, event: LabEvent): void {
+  #onLabEvent(lab: Lab, event: LabEvent): void {
     const { type, author, scripted, text = '' } = event
     if ((type !== 'command' && type !== 'answer') || author !== 'person') return
-    this.#student.hear(lab, event)
+    this.#student.onEvent(lab, event)
     if (type !== 'command' || scripted === true) return
-    this.#take({ type: 'typed', ...(isWrite(lab, text) && { writes: text }) })
+    this.#dispatch({ type: 'typed', ...(isWriteCommand(lab, text) && { writes: text }) })
   }
 
-  #changes(): Changes | null {
+  #changes(): StudentChanges | null {
     return this.#stage === null ? null : this.#student.changes(this.#stage.lab)
   }
 
-  async #mend({ lab }: Stage, { commands }: Changes): Promise<void> {
+  async #repair({ lab }: LessonCluster, { commands }: StudentChanges): Promise<void> {
     const lines: string[] = []
     let whole = true
     for (const text of commands ?? []) {
       if (!whole) break
       const answer = await lab.do(text, { scripted: true })
       whole = answer.status === 'ok'
-      lines.push(`> ${text}`, ...(whole ? [] : formatAnswer(answer, commandWord(text))))
-      await pause(this.#options.paceMs, lab.stopped)
+      lines.push(`> ${text}`, ...(whole ? [] : formatAnswer(answer, commandNameOfLine(text))))
+      await abortableDelay(this.#options.paceMs, lab.stopped)
     }
-    if (whole) await this.#student.untilWell(lab, MEND_MS)
-    this.#student.rest(lab)
-    this.#take({ type: 'mended', lines, whole })
+    if (whole) await this.#student.waitForHealth(lab, REPAIR_TIMEOUT_MS)
+    this.#student.endBlock(lab)
+    this.#dispatch({ type: 'mended', lines, whole })
   }
 
-  async #rebuild(before: Stage, plan: Rebuild): Promise<void> {
+  async #rebuild(before: LessonCluster, plan: RebuildPlan): Promise<void> {
     const { lab } = before
     const { lesson, blocks } = this.#state
     const skipped = new Set([...blocks].flatMap(([at, { status }]) => (status === 'passed' ? [] : [at])))
     const measured = new Map([...blocks].flatMap(([at, { result }]) => (result === null ? [] : [[at, result.ms]])))
-    const bar = new Rebuilding(lesson, plan, measured, (step) => this.#take({ type: 'rebuild-step', ...step }))
+    const bar = new RebuildProgress(lesson, plan, measured, (step) => this.#dispatch({ type: 'rebuild-step', ...step }))
     let failed: number | null = null
     try {
       const stage = plan.fresh ? await this.#startOver(before) : before
-      for (const at of bar.places) {
+      for (const at of bar.blockIndexes) {
         if (failed !== null || lab.stopped.aborted) break
-        if (this.#leftOpen(at)) continue
+        if (this.#isUnsolvedTodo(at)) continue
         bar.begin(at)
-        const draft = await this.#again(stage, at)
-        this.#take({ type: 'block-ended', at, result: draft.result(stage.witness.stalls) })
+        const draft = await this.#replayBlock(stage, at)
+        this.#dispatch({ type: 'block-ended', at, result: draft.result(stage.witness.stalls) })
         if (draft.wrong && !skipped.has(at)) failed = at
       }
     } finally {
       bar.close()
     }
-    this.#student.rest(lab)
-    if (!lab.stopped.aborted) this.#take({ type: 'rebuilt', failed })
+    this.#student.endBlock(lab)
+    if (!lab.stopped.aborted) this.#dispatch({ type: 'rebuilt', failed })
   }
 
-  /** What the old cluster's commands still answer is of no block any more. */
-  async #startOver({ lab, leave }: Stage): Promise<Stage> {
+  /** Resets to a fresh cluster. Late answers from the old cluster are not attributed to any block. */
+  async #startOver({ lab, detach: leave }: LessonCluster): Promise<LessonCluster> {
     this.#tasks.forgetEarly()
     await leave()
     await lab.reset(() => this.#options.run, 'forgotten')
-    return this.#set(lab)
+    return this.#setUpStage(lab)
   }
 
-  /** A todo that nobody has begun, and for which the file has no solution, is passed by, and so is what judges it. */
-  #leftOpen(at: number): boolean {
+  /**
+   * Whether the block belongs to a todo that has neither a student attempt nor a reference solution. A rebuild skips such a todo and its
+   * checks.
+   */
+  #isUnsolvedTodo(at: number): boolean {
     const { role } = this.#blockAt(at)
     if (role.kind === 'steps') return false
-    const todo = todoOf(this.#state.lesson.parts, role.name)
+    const todo = findTodoIndex(this.#state.lesson.parts, role.name)
     return this.#student.typedIn(todo) === null && this.#blockAt(todo).steps.length === 0
   }
 
-  /** As it went before: a todo is what the student typed then, or else the solution in the file. */
-  async #again({ lab, runner }: Stage, at: number): Promise<BlockDraft> {
-    const draft = this.#draft(at)
+  /** Replays a block. For a todo this runs the student's earlier commands, or else the solution in the file. */
+  async #replayBlock({ lab, runner }: LessonCluster, at: number): Promise<BlockState> {
+    const draft = this.#newDraft(at)
     const typed = this.#student.typedIn(at)
     if (typed === null) {
       await runner.run(draft, () => !lab.stopped.aborted)
       return draft
     }
     await runner.begin(draft)
-    for (const text of typed) await lab.do(text, { scripted: true }).catch(toleratingSlips)
+    for (const text of typed) await lab.do(text, { scripted: true }).catch(ignoreUsageError)
     runner.end(draft)
     return draft
   }
 
-  async #judge(stage: Stage): Promise<void> {
+  async #runFinalChecks(stage: LessonCluster): Promise<void> {
     const { source, labRun, run, next } = this.#options
     const places = [...this.#state.lesson.parts.keys()].filter((at) => this.#state.lesson.parts[at]?.kind === 'lab')
-    const blocks = places.map((at) => this.#drafts.get(at) ?? new BlockDraft(source.file, this.#blockAt(at), 'compare'))
+    const blocks = places.map((at) => this.#drafts.get(at) ?? new BlockState(source.file, this.#blockAt(at), 'compare'))
     const judged = { source, labRun, run, blocks, ms: () => this.#clock.nowNs() / 1e6 }
-    const suite = await verdictOn(stage, judged, (what, done, of) => this.#take({ type: 'judge-step', what, done, of }))
-    if (suite !== null) this.#take({ type: 'judged', outcome: { suite, next: next() } })
+    const suite = await runLessonChecks(stage, judged, (what, done, of) => this.#dispatch({ type: 'judge-step', what, done, of }))
+    if (suite !== null) this.#dispatch({ type: 'judged', outcome: { suite, next: next() } })
   }
 }

@@ -1,5 +1,5 @@
-/** The questions of a lesson: in which order their choices stand, which are asked again at its end, and how many are right at last. */
-import { seeded } from '../../machine/random.ts'
+/** The prediction questions of a lesson: choice order, the closing review of wrong answers, and the score. */
+import { seededRandom } from '../../machine/random.ts'
 import type { Prediction } from '../language/lab-types.ts'
 import type { PlayState } from './types.ts'
 
@@ -7,45 +7,45 @@ function questionsOf({ lesson }: Pick<PlayState, 'lesson'>): readonly { readonly
   return [...lesson.parts.entries()].flatMap(([at, part]) => (part.kind === 'predict' ? [{ at, part }] : []))
 }
 
-/** The places of the choices as they are shown, so that nobody learns numbers by heart. When a question comes back, each choice has another place. */
-export function orderOf({ lesson, shuffle }: Pick<PlayState, 'lesson' | 'shuffle'>, at: number, again: boolean): readonly number[] {
+/** Returns the choice indexes in display order, shuffled so that students cannot memorise positions. In the review, every choice moves. */
+export function choiceOrder({ lesson, shuffle }: Pick<PlayState, 'lesson' | 'shuffle'>, at: number, isReview: boolean): readonly number[] {
   const part = lesson.parts[at]
-  const places = part?.kind === 'predict' ? [...part.choices.keys()] : []
-  if (shuffle === null) return places
-  const random = seeded(`${shuffle}/${at}`)
-  const first = random.shuffle(places)
-  const by = again ? random.between(1, first.length - 1) : 0
-  return [...first.slice(by), ...first.slice(0, by)]
+  const indexes = part?.kind === 'predict' ? [...part.choices.keys()] : []
+  if (shuffle === null) return indexes
+  const random = seededRandom(`${shuffle}/${at}`)
+  const first = random.shuffle(indexes)
+  const rotation = isReview ? random.between(1, first.length - 1) : 0
+  return [...first.slice(rotation), ...first.slice(0, rotation)]
 }
 
-export function isRight({ choices }: Prediction, choice: number | undefined): boolean {
+export function isCorrectChoice({ choices }: Prediction, choice: number | undefined): boolean {
   return choices[choice ?? -1]?.right === true
 }
 
 /**
- * The first that was answered wrongly and has not come back yet, or that the way to a later heading passed by: else a lesson that was played in two
- * parts could not be learnt. A handout does not say what is right, so its questions are asked once.
+ * Returns the first question to ask again: one answered wrongly, or skipped by `--until` (otherwise a lesson played in two sittings could
+ * never be completed). A handout has no answers, and so no review.
  */
-export function dueAgain(state: PlayState): number | null {
+export function nextReviewQuestion(state: PlayState): number | null {
   const { predictions, atLast } = state
   const due = questionsOf(state).find(
-    ({ at, part }) => !atLast.has(at) && !isRight(part, predictions.get(at)) && part.choices.some(({ right }) => right),
+    ({ at, part }) => !atLast.has(at) && !isCorrectChoice(part, predictions.get(at)) && part.choices.some(({ right }) => right),
   )
   return due?.at ?? null
 }
 
-/** A handout has no ticks. */
-export function knowsAnswers(state: PlayState): boolean {
+/** Returns false for a handout, whose questions have no ticked choice. */
+export function hasAnswers(state: PlayState): boolean {
   return questionsOf(state).some(({ part }) => part.choices.some(({ right }) => right))
 }
 
-/** `right`: at the first answer. `learnt`: at the last one. */
-export function answersOf(state: PlayState): { readonly right: number; readonly learnt: number; readonly asked: number } {
+/** `right` counts correct first answers, and `learnt` counts correct final answers. */
+export function predictionScore(state: PlayState): { readonly right: number; readonly learnt: number; readonly asked: number } {
   const questions = questionsOf(state)
   const { predictions, atLast } = state
   return {
-    right: questions.filter(({ at, part }) => isRight(part, predictions.get(at))).length,
-    learnt: questions.filter(({ at, part }) => isRight(part, atLast.get(at) ?? predictions.get(at))).length,
+    right: questions.filter(({ at, part }) => isCorrectChoice(part, predictions.get(at))).length,
+    learnt: questions.filter(({ at, part }) => isCorrectChoice(part, atLast.get(at) ?? predictions.get(at))).length,
     asked: questions.length,
   }
 }

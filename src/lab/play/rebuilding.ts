@@ -1,55 +1,54 @@
-/** The set-up that leads to a place in the lesson, and a bar that says how much of it is left. */
-import type { Lesson, Rebuild } from './types.ts'
+/** Drives the progress bar while earlier blocks are replayed to reach a point in the lesson. */
+import type { Lesson, RebuildPlan } from './types.ts'
 
-/** Processes start, elect, answer. */
-const FRESH_MS = 2_000
+/** Estimated time for a new cluster to start, elect a leader and answer. */
+const CLUSTER_START_MS = 2_000
 const TICK_MS = 250
 
 export interface RebuildStep {
   readonly what: string
-  /** Milliseconds, of those that it will take. */
+  /** Estimated milliseconds completed, out of the total `of`. */
   readonly done: number
   readonly of: number
   readonly leftMs: number
 }
 
-export class Rebuilding {
-  /** The blocks to run, by their places. */
-  readonly places: readonly number[]
+export class RebuildProgress {
+  readonly blockIndexes: readonly number[]
   readonly #lesson: Lesson
   readonly #measured: ReadonlyMap<number, number>
-  readonly #tell: (step: RebuildStep) => void
+  readonly #onProgress: (step: RebuildStep) => void
   readonly #timer: NodeJS.Timeout
-  readonly #of: number
-  #what: string
-  #before = 0
-  #thisMs: number
+  readonly #totalMs: number
+  #label: string
+  #completedMs = 0
+  #currentMs: number
   #sinceMs = performance.now()
 
-  /** `measured`: how long blocks took before, by their places. */
+  /** `measured` holds each block's earlier duration in milliseconds, by part index. */
   constructor(
     lesson: Lesson,
-    { to, fresh }: Pick<Rebuild, 'to' | 'fresh'>,
+    { to, fresh }: Pick<RebuildPlan, 'to' | 'fresh'>,
     measured: ReadonlyMap<number, number>,
-    tell: (step: RebuildStep) => void,
+    onProgress: (step: RebuildStep) => void,
   ) {
     this.#lesson = lesson
     this.#measured = measured
-    this.#tell = tell
-    this.places = [...lesson.parts.keys()].filter((at) => at < to && lesson.parts[at]?.kind === 'lab')
-    this.#thisMs = fresh ? FRESH_MS : 0
-    this.#what = fresh ? 'a fresh cluster' : 'the set-up'
-    this.#of = this.places.reduce((sum, at) => sum + this.#msOf(at), this.#thisMs)
+    this.#onProgress = onProgress
+    this.blockIndexes = [...lesson.parts.keys()].filter((at) => at < to && lesson.parts[at]?.kind === 'lab')
+    this.#currentMs = fresh ? CLUSTER_START_MS : 0
+    this.#label = fresh ? 'a fresh cluster' : 'the set-up'
+    this.#totalMs = this.blockIndexes.reduce((sum, at) => sum + this.#expectedMs(at), this.#currentMs)
     this.#timer = setInterval(() => this.#tick(), TICK_MS)
     this.#tick()
   }
 
   begin(at: number): void {
     const part = this.#lesson.parts[at]
-    this.#before += this.#thisMs
-    this.#thisMs = this.#msOf(at)
+    this.#completedMs += this.#currentMs
+    this.#currentMs = this.#expectedMs(at)
     this.#sinceMs = performance.now()
-    this.#what = part?.kind === 'lab' ? part.heading : ''
+    this.#label = part?.kind === 'lab' ? part.heading : ''
     this.#tick()
   }
 
@@ -57,14 +56,13 @@ export class Rebuilding {
     clearInterval(this.#timer)
   }
 
-  /** No block is free. */
-  #msOf(at: number): number {
+  #expectedMs(at: number): number {
     return Math.max(100, this.#measured.get(at) ?? this.#lesson.blockMs.get(at) ?? 0)
   }
 
-  /** A block that takes longer than thought does not make the bar run ahead. */
+  /** The bar holds still while a block overruns its estimate. */
   #tick(): void {
-    const done = this.#before + Math.min(this.#thisMs, performance.now() - this.#sinceMs)
-    this.#tell({ what: this.#what, done, of: Math.max(1, this.#of), leftMs: this.#of - done })
+    const done = this.#completedMs + Math.min(this.#currentMs, performance.now() - this.#sinceMs)
+    this.#onProgress({ what: this.#label, done, of: Math.max(1, this.#totalMs), leftMs: this.#totalMs - done })
   }
 }

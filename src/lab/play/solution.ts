@@ -1,13 +1,17 @@
-/** The lesson's file with what the student did in it, as `mark` takes it. */
-import { fillIn } from '../marking/fill.ts'
+/** Exports the lesson file with the student's commands and answers filled in, ready for `splitbrain mark`. */
+import { fillHandout } from '../marking/fill.ts'
 import type { PlayState } from './types.ts'
 
-export function holdsTodo({ lesson: { parts } }: PlayState): boolean {
+export function lessonHasTodo({ lesson: { parts } }: PlayState): boolean {
   return parts.some((part) => part.kind === 'lab' && part.role.kind === 'todo')
 }
 
-/** `linesIn`: what was typed in the todo at this place, or null. */
-export function solutionOf({ lesson, predictions }: PlayState, text: string, linesIn: (at: number) => readonly string[] | null): string {
+/** `linesIn` returns the commands typed in the todo at a part index, or null. */
+export function exportSubmission(
+  { lesson, predictions }: PlayState,
+  text: string,
+  linesIn: (at: number) => readonly string[] | null,
+): string {
   const todos = new Map<number, readonly string[]>()
   const ticks = new Map<number, number>()
   for (const [at, part] of lesson.parts.entries()) {
@@ -16,5 +20,5 @@ export function solutionOf({ lesson, predictions }: PlayState, text: string, lin
     if (lines !== null) todos.set(part.line, lines)
     if (choice !== undefined) ticks.set(part.line, choice)
   }
-  return fillIn(text, { todos, ticks })
+  return fillHandout(text, { todos, ticks })
 }

@@ -1,57 +1,56 @@
-/** Everything that belongs to one cluster, and to what it went through: left as a whole when there is another one. */
+/** The per-cluster state of a lesson (block runner and observer), which is discarded when a retry replaces the cluster. */
 import type { RunClock } from '../../history/clock.ts'
 import type { CommandResult } from '../../report/result.ts'
-import { untilReady } from '../execute/ready.ts'
+import { waitUntilReady } from '../execute/ready.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun, LabStep } from '../language/lab-types.ts'
-import type { BlockDraft } from '../suites/block.ts'
+import type { BlockState } from '../suites/block.ts'
 import { BlockRunner } from '../suites/block-runner.ts'
-import { Witness } from '../suites/witness.ts'
+import { IncidentCollector } from '../suites/witness.ts'
 
-export interface Stage {
+export interface LessonCluster {
   readonly lab: Lab
   readonly runner: BlockRunner
-  readonly witness: Witness
-  /** When it was ready. */
+  readonly witness: IncidentCollector
   readonly startNs: number
-  /** Gives up what still runs in the background; nothing of it is told any more. */
-  leave(): Promise<void>
+  /** Aborts background commands and stops calling the hooks. */
+  detach(): Promise<void>
 }
 
-/** What happens on it, while it is not left. */
-export interface StageHooks {
-  /** Answers the step to take. */
-  before(lab: Lab, block: BlockDraft, step: LabStep): Promise<LabStep>
-  judged(block: BlockDraft, result: CommandResult): void
-  over(block: BlockDraft, witness: Witness): void
+/** Callbacks for the progress of blocks, called until `detach`. */
+export interface LessonClusterHooks {
+  /** Returns the step to run, which may differ from the written one. */
+  beforeStep(lab: Lab, block: BlockState, step: LabStep): Promise<LabStep>
+  onStepChecked(block: BlockState, result: CommandResult): void
+  onBlockSettled(block: BlockState, witness: IncidentCollector): void
 }
 
 /** Resolves when the cluster is ready. */
-export async function openStage(lab: Lab, labRun: LabRun, clock: RunClock, hooks: StageHooks): Promise<Stage> {
+export async function openLessonCluster(lab: Lab, labRun: LabRun, clock: RunClock, hooks: LessonClusterHooks): Promise<LessonCluster> {
   const nowNs = (): number => clock.nowNs()
-  const witness = new Witness(labRun, nowNs)
-  const unlisten = witness.attend(lab)
-  const left = new AbortController()
+  const witness = new IncidentCollector(labRun, nowNs)
+  const unsubscribe = witness.subscribe(lab)
+  const detached = new AbortController()
   const runner = new BlockRunner({
     lab,
-    signal: AbortSignal.any([lab.stopped, left.signal]),
+    signal: AbortSignal.any([lab.stopped, detached.signal]),
     nowNs,
     cut: () => null,
-    before: (block, step) => hooks.before(lab, block, step),
+    before: (block, step) => hooks.beforeStep(lab, block, step),
     onJudged: (block, result) => {
-      if (!left.signal.aborted) hooks.judged(block, result)
+      if (!detached.signal.aborted) hooks.onStepChecked(block, result)
     },
     onOver: (block) => {
-      if (!left.signal.aborted) hooks.over(block, witness)
+      if (!detached.signal.aborted) hooks.onBlockSettled(block, witness)
     },
   })
-  await untilReady(lab, lab.stopped)
+  await waitUntilReady(lab, lab.stopped)
   const startNs = lab.run.clock.nowNs()
   lab.session.ribbonNs = startNs
-  const leave = (): Promise<void> => {
-    unlisten()
-    left.abort()
+  const detach = (): Promise<void> => {
+    unsubscribe()
+    detached.abort()
     return runner.settle()
   }
-  return { lab, runner, witness, startNs, leave }
+  return { lab, runner, witness, startNs, detach }
 }

@@ -1,18 +1,18 @@
-/** The faults in force in a running lab, as data. */
+/** Captures the active faults of a running lab as a `FaultState`. */
 import type { NodeView } from '../../modes/mode.ts'
 import type { Run } from '../run/run.ts'
-import type { NodeStanding, Standing } from './standing.ts'
+import type { FaultState, NodeFaultState } from './standing.ts'
 
-/** The last `chaos start` and `load start` that were said: what would start them again. */
-export interface LastStarts {
+/** The most recent `chaos start` and `load start` commands, kept in order to restart them. */
+export interface LastStartCommands {
   readonly chaos: string
   readonly load: string
 }
 
-export function standingOf(run: Run, starts: LastStarts): Standing {
+export function captureFaultState(run: Run, starts: LastStartCommands): FaultState {
   return {
     cluster: run.folder.path,
-    nodes: run.processViews().map((view) => nodeOf(run, view)),
+    nodes: run.processViews().map((view) => captureNode(run, view)),
     network: run.plan.describe().map(asCommand),
     chaos: run.chaos === null ? null : starts.chaos,
     load: run.load.running ? starts.load : null,
@@ -20,16 +20,16 @@ export function standingOf(run: Run, starts: LastStarts): Standing {
   }
 }
 
-function nodeOf(run: Run, { id, state }: NodeView): NodeStanding {
-  return { id, state: settled(state), lost: run.lostForGood(id), ...run.cluster.clockOf(id), ...run.cluster.diskOf(id) }
+function captureNode(run: Run, { id, state }: NodeView): NodeFaultState {
+  return { id, state: steadyState(state), lost: run.lostForGood(id), ...run.cluster.clockOf(id), ...run.cluster.diskOf(id) }
 }
 
-/** A node that starts is on its way to live. */
-function settled(state: NodeView['state']): NodeStanding['state'] {
+/** Treats a starting or restarting node as live. */
+function steadyState(state: NodeView['state']): NodeFaultState['state'] {
   return state === 'dead' || state === 'asleep' ? state : 'live'
 }
 
-/** `partition ring: n1 n2 n3 n4, each sees 1 on either side` was `partition ring`. */
+/** Recovers the command from a description: `partition ring: n1 n2 n3 n4, …` becomes `partition ring`. */
 function asCommand(line: string): string {
   return /^partition (?:bridge|ring)(?=:)/.exec(line)?.[0] ?? line
 }

@@ -1,21 +1,21 @@
-/** What the student did to the cluster, between two blocks or while one ran, and what it takes to have it as the lab left it. */
+/** Tracks which changes to the cluster came from the student rather than the lesson, so that they can be undone before the next block. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { formatDuration } from '../../machine/units.ts'
-import { leadWordsOf } from '../../modes/lead-words.ts'
+import { leaderLabelsOf } from '../../modes/lead-words.ts'
 import type { HealthState } from '../../modes/mode.ts'
-import { faultChange } from '../faults.ts'
+import { classifyFaultChange } from '../faults.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/ast.ts'
 import { parseLine } from '../language/parse.ts'
-import { innermost, writesData } from '../language/which-command.ts'
-import { pause } from '../scope.ts'
-import type { Named } from '../session.ts'
+import { innermostCommand, writesData } from '../language/which-command.ts'
+import { abortableDelay } from '../scope.ts'
+import type { VariableValue } from '../session.ts'
 import type { Answer, LabEvent } from '../types.ts'
-import { type Changes, changesBetween, followed, type Standing } from './standing.ts'
-import { standingOf } from './standing-of.ts'
+import { applyFaultDiff, diffFaultStates, type FaultState, type StudentChanges } from './standing.ts'
+import { captureFaultState } from './standing-of.ts'
 
-/** Other words that change what stands, or what names mean: the rest only asks, or writes data, which nobody puts back. */
-const MEDDLING: ReadonlySet<string> = new Set([
+/** Commands other than faults that change the cluster or the variables. Data writes are excluded, because they are never undone. */
+const STATE_CHANGING_COMMANDS: ReadonlySet<string> = new Set([
   'chaos',
   'load',
   'set',
@@ -29,90 +29,91 @@ const MEDDLING: ReadonlySet<string> = new Set([
   'mode-cluster',
   'let',
 ])
-/** What a lab says now and does later. */
-const TIMED = /\b(?:after|every|chaos start)\b/
-/** Commands kept of one todo, for a retry. */
-const MOST_TYPED = 1000
+/** Matches commands that schedule actions for later. */
+const DEFERRED_COMMAND = /\b(?:after|every|chaos start)\b/
+/** Limit on the commands recorded per todo for a retry. */
+const MAX_TYPED_COMMANDS = 1000
 
-interface View {
-  readonly standing: Standing
+interface LabSnapshot {
+  readonly standing: FaultState
   readonly leader: EndpointId | null
   readonly last: readonly EndpointId[]
-  readonly variables: ReadonlyMap<string, Named>
+  readonly variables: ReadonlyMap<string, VariableValue>
 }
 
-/** A command that may change what stands, and has not ended. */
-interface Open {
+/** A running command that may change the fault state. */
+interface PendingCommand {
   readonly text: string
   readonly sinceNs: number
   readonly scripted: boolean
 }
 
-interface Typed {
+interface TypedCommand {
   readonly text: string
   readonly sinceNs: number
   endNs: number
-  /** Null: not answered yet. */
+  /** Null until the command is answered. */
   ok: boolean | null
 }
 
-/** What a person says to the lab and not to the cluster. */
-const ASIDE = /^(?:help|learn|play|quit|run|save)\b/
-/** Shorter pauses are typing; in longer ones somebody was reading. Milliseconds. */
+/** Matches commands that control the session and do not affect the cluster. */
+const META_COMMAND = /^(?:help|learn|play|quit|run|save)\b/
+/** Pauses below `least` are typing time and are dropped. Pauses above `most` are reading time and are capped. */
 const PAUSE_MS = { least: 500, most: 3_000 }
 
-export class StudentWatch {
-  /** As it would be, had the student done nothing. */
-  #wanted: View | null = null
-  /** As it was when somebody last began or ended a command. */
-  #seen: View | null = null
-  #open: readonly Open[] = []
-  #meddled = false
-  /** What the faults that the lab left allow: what is observed follows a moment later. Null: not known, since the student's were among them. */
-  #allowed: HealthState | null = null
-  /** The lab left something to happen by itself on this cluster. */
-  #timed = false
-  /** Who led when the lab last gave the leader a name. */
+export class StudentChangeTracker {
+  /** The state that the lab would be in without the student's changes. */
+  #expected: LabSnapshot | null = null
+  /** The state at the most recent command start or end. */
+  #lastSnapshot: LabSnapshot | null = null
+  #pending: readonly PendingCommand[] = []
+  #studentChangedState = false
+  /** The health predicted from the lesson's own faults, or null if the student's faults were mixed in. */
+  #expectedHealth: HealthState | null = null
+  /** Whether the lesson has scheduled later actions on this cluster. */
+  #hasDeferredCommands = false
+  /** The leader at the time the lesson last bound a variable to it. */
   #namedLeader: EndpointId | null = null
   #todo: number | null = null
-  /** What was typed in each todo, by its place. */
-  readonly #typed = new Map<number, Typed[]>()
+  /** Commands typed in each todo, by part index. */
+  readonly #typed = new Map<number, TypedCommand[]>()
   readonly #starts = { chaos: 'chaos start', load: 'load start' }
 
-  /** The lab goes on from what stands now, whoever made it so. */
+  /** Makes the current state the baseline, including the student's changes. */
   accept(lab: Lab): void {
     this.#todo = null
-    this.#meddled = false
-    this.#look(lab)
-    this.#allowed = lab.run.health.predicted.state
+    this.#studentChangedState = false
+    this.#takeSnapshot(lab)
+    this.#expectedHealth = lab.run.health.predicted.state
   }
 
-  /** As `accept`, but names mean what the lab made them mean. */
-  keep(lab: Lab): void {
+  /** Like `accept`, but first restores the lesson's variables. */
+  acceptKeepingVariables(lab: Lab): void {
     this.restoreNames(lab)
     this.accept(lab)
   }
 
-  /** The lab has done its part. What the student changed meanwhile is still to be put back. */
-  rest(lab: Lab): void {
-    if (this.changes(lab) === null) this.keep(lab)
-    else this.#allowed = null
+  /** Updates the baseline after a block, unless the student made changes that still have to be undone. */
+  endBlock(lab: Lab): void {
+    if (this.changes(lab) === null) this.acceptKeepingVariables(lab)
+    else this.#expectedHealth = null
   }
 
-  /** A todo begins: what is typed now belongs to it. */
-  begin(at: number): void {
+  beginTodo(at: number): void {
     this.#todo = at
     this.#typed.set(at, [])
   }
 
-  /** Null for a todo that nobody has begun. */
   typedIn(at: number): readonly string[] | null {
     return this.#typed.get(at)?.map(({ text }) => text) ?? null
   }
 
-  /** The same as lines of a lab block, with its pauses, and a star where the answer was no ok; null where nothing was typed. */
+  /**
+   * Formats a todo's commands as lab block lines, with `wait` for pauses and `*` where the answer was not ok. Returns null if nothing was
+   * typed.
+   */
   linesIn(at: number): readonly string[] | null {
-    const typed = (this.#typed.get(at) ?? []).filter(({ text }) => !ASIDE.test(text))
+    const typed = (this.#typed.get(at) ?? []).filter(({ text }) => !META_COMMAND.test(text))
     const lines = typed.flatMap(({ text, sinceNs, ok }, i) => {
       const pauseMs = (sinceNs - (typed[i - 1]?.endNs ?? sinceNs)) / 1e6
       const waitMs = Math.min(PAUSE_MS.most, Math.round(pauseMs / 100) * 100)
@@ -121,124 +122,125 @@ export class StudentWatch {
     return lines.length === 0 ? null : lines
   }
 
-  /** A command in the person's name begins, before it has done anything, or has ended. */
-  hear(lab: Lab, { type, time, text = '', command, sinceNs, scripted = false, answer }: LabEvent): void {
+  /** Handles the start (before any effect) or the answer of a typed or scripted command. */
+  onEvent(lab: Lab, { type, time, text = '', command, sinceNs, scripted = false, answer }: LabEvent): void {
     if (type === 'answer') {
       const typed = [...this.#typed.values()].flat().find((one) => one.text === command && one.sinceNs === sinceNs)
       if (typed !== undefined) Object.assign(typed, { endNs: time, ok: (answer as Answer | undefined)?.status === 'ok' })
-      const ended = this.#open.find((one) => one.text === command && one.sinceNs === sinceNs)
+      const ended = this.#pending.find((one) => one.text === command && one.sinceNs === sinceNs)
       if (ended === undefined) return
-      this.#look(lab)
-      this.#open = this.#open.filter((one) => one !== ended)
+      this.#takeSnapshot(lab)
+      this.#pending = this.#pending.filter((one) => one !== ended)
       return
     }
-    if (scripted === true) this.#keepStarts(text)
-    else this.#keepTyped(text, time)
-    const inner = commandIn(lab, text)
-    if (inner === null || !meddles(inner)) return
-    this.#look(lab)
-    if (scripted === true && inner.name === 'let' && text.endsWith(` ${leadWordsOf(lab.run.mode).lead}`))
-      this.#namedLeader = this.#seen?.leader ?? null
-    this.#timed ||= scripted === true && TIMED.test(text)
-    this.#open = [...this.#open, { text, sinceNs: time, scripted: scripted === true }]
-    if (scripted !== true) this.#meddled = true
+    if (scripted === true) this.#recordStarts(text)
+    else this.#recordTyped(text, time)
+    const inner = parseInnermost(lab, text)
+    if (inner === null || !changesState(inner)) return
+    this.#takeSnapshot(lab)
+    if (scripted === true && inner.name === 'let' && text.endsWith(` ${leaderLabelsOf(lab.run.mode).lead}`))
+      this.#namedLeader = this.#lastSnapshot?.leader ?? null
+    this.#hasDeferredCommands ||= scripted === true && DEFERRED_COMMAND.test(text)
+    this.#pending = [...this.#pending, { text, sinceNs: time, scripted: scripted === true }]
+    if (scripted !== true) this.#studentChangedState = true
   }
 
-  /** Null: nothing that matters. */
-  changes(lab: Lab): Changes | null {
-    this.#look(lab)
-    if (this.#wanted === null || this.#seen === null) return null
-    const changes = changesBetween(this.#wanted.standing, this.#seen.standing)
-    return changes !== null && this.#lostNamedLeader(this.#wanted, this.#seen) ? { ...changes, commands: null } : changes
+  /** Returns the student's changes since the baseline, or null if there are none. */
+  changes(lab: Lab): StudentChanges | null {
+    this.#takeSnapshot(lab)
+    if (this.#expected === null || this.#lastSnapshot === null) return null
+    const changes = diffFaultStates(this.#expected.standing, this.#lastSnapshot.standing)
+    return changes !== null && this.#lostNamedLeader(this.#expected, this.#lastSnapshot) ? { ...changes, commands: null } : changes
   }
 
-  /** No restart makes it lead again, and then the lesson's name for the leader would be a follower's. */
-  #lostNamedLeader({ leader }: View, seen: View): boolean {
+  /** A restart cannot restore a lost leadership, so the lesson's variable for the leader would name a follower. */
+  #lostNamedLeader({ leader }: LabSnapshot, seen: LabSnapshot): boolean {
     return leader !== null && leader === this.#namedLeader && seen.leader !== leader
   }
 
-  /** `last` and the lab's own names mean again what the lab made them mean. */
   restoreNames(lab: Lab): void {
-    this.#look(lab)
+    this.#takeSnapshot(lab)
     const { run, session } = lab
-    if (this.#wanted === null || this.#wanted.standing.cluster !== run.folder.path) return
-    run.last = this.#wanted.last
-    for (const [name, value] of this.#wanted.variables) session.variables.set(name, value)
+    if (this.#expected === null || this.#expected.standing.cluster !== run.folder.path) return
+    run.last = this.#expected.last
+    for (const [name, value] of this.#expected.variables) session.variables.set(name, value)
   }
 
-  /** After something was put back: until the cluster is as well as it was, or the time is over. */
-  async untilWell({ run, stopped }: Lab, withinMs: number): Promise<void> {
+  /** Waits after an undo until the cluster is back at its expected health, or until the timeout. */
+  async waitForHealth({ run, stopped }: Lab, withinMs: number): Promise<void> {
     const endNs = run.clock.nowNs() + withinMs * run.options.patience * 1e6
-    const allowed = this.#allowed ?? run.health.predicted.state
-    const well = (): boolean => (allowed === 'healthy' ? run.health.healthy : run.health.observed.state === allowed)
-    while (!well() && run.clock.nowNs() < endNs && !stopped.aborted) await pause(50, stopped)
+    const allowed = this.#expectedHealth ?? run.health.predicted.state
+    const isRecovered = (): boolean => (allowed === 'healthy' ? run.health.healthy : run.health.observed.state === allowed)
+    while (!isRecovered() && run.clock.nowNs() < endNs && !stopped.aborted) await abortableDelay(50, stopped)
   }
 
-  #keepStarts(text: string): void {
+  #recordStarts(text: string): void {
     for (const name of ['chaos', 'load'] as const) {
       const started = new RegExp(`\\b${name} start\\b.*`).exec(text)
       if (started !== null) this.#starts[name] = started[0]
     }
   }
 
-  #keepTyped(text: string, sinceNs: number): void {
+  #recordTyped(text: string, sinceNs: number): void {
     const typed = this.#todo === null ? undefined : this.#typed.get(this.#todo)
-    if (typed !== undefined && typed.length < MOST_TYPED) typed.push({ text, sinceNs, endNs: sinceNs, ok: null })
+    if (typed !== undefined && typed.length < MAX_TYPED_COMMANDS) typed.push({ text, sinceNs, endNs: sinceNs, ok: null })
   }
 
   /**
-   * What changed since the last look is the doing of whoever began the newest command that has not ended. Where none runs it happened by itself:
-   * a node that died of what the student did is to be put back, a sleeper whose time was over is not, and nothing is where the lab itself had
-   * something done later.
+   * Takes a snapshot and attributes the change since the previous one to the newest pending command. With none pending, a crash counts as
+   * the student's change, but the end of a timed pause does not, nor does anything while the lesson has deferred commands.
    */
-  #look({ run, session }: Lab): void {
-    const now: View = {
-      standing: standingOf(run, this.#starts),
+  #takeSnapshot({ run, session }: Lab): void {
+    const now: LabSnapshot = {
+      standing: captureFaultState(run, this.#starts),
       leader: run.summary().leader,
       last: run.last,
       variables: new Map(session.variables),
     }
-    const [before, wanted, newest] = [this.#seen, this.#wanted, this.#open.at(-1)]
-    this.#seen = now
-    if (!this.#meddled || before === null || wanted === null) this.#wanted = now
-    else if (newest === undefined && !this.#timed)
-      this.#wanted = { ...wanted, standing: followed(wanted.standing, before.standing, woken(before.standing, now.standing)) }
-    else if (newest === undefined || newest.scripted) this.#wanted = viewFollowed(wanted, before, now)
-    // What ran on the cluster before is of no account any more.
+    const [before, expected, newest] = [this.#lastSnapshot, this.#expected, this.#pending.at(-1)]
+    this.#lastSnapshot = now
+    if (!this.#studentChangedState || before === null || expected === null) this.#expected = now
+    else if (newest === undefined && !this.#hasDeferredCommands)
+      this.#expected = {
+        ...expected,
+        standing: applyFaultDiff(expected.standing, before.standing, withResumedNodes(before.standing, now.standing)),
+      }
+    else if (newest === undefined || newest.scripted) this.#expected = applySnapshotDiff(expected, before, now)
+    // After a reset, forget what was pending on the old cluster.
     if (before?.standing.cluster === now.standing.cluster) return
-    this.#open = []
-    this.#timed = false
+    this.#pending = []
+    this.#hasDeferredCommands = false
     this.#namedLeader = null
   }
 }
 
-function viewFollowed(own: View, was: View, now: View): View {
+function applySnapshotDiff(base: LabSnapshot, was: LabSnapshot, now: LabSnapshot): LabSnapshot {
   const named = [...now.variables].filter(([name, value]) => was.variables.get(name) !== value)
   return {
-    standing: followed(own.standing, was.standing, now.standing),
-    leader: own.leader,
-    last: now.last === was.last ? own.last : now.last,
-    variables: new Map([...own.variables, ...named]),
+    standing: applyFaultDiff(base.standing, was.standing, now.standing),
+    leader: base.leader,
+    last: now.last === was.last ? base.last : now.last,
+    variables: new Map([...base.variables, ...named]),
   }
 }
 
-/** As it was, but for those who woke since. */
-function woken(was: Standing, now: Standing): Standing {
+/** Returns `was` with only one change applied: paused nodes that have since resumed. */
+function withResumedNodes(was: FaultState, now: FaultState): FaultState {
   const awake = new Set(now.nodes.filter(({ state }) => state === 'live').map(({ id }) => id))
   return { ...was, nodes: was.nodes.map((node) => (node.state === 'asleep' && awake.has(node.id) ? { ...node, state: 'live' } : node)) }
 }
 
-/** Null for what is no command here, such as one about a node that has left: who gave it hears why. */
-function commandIn({ language: { mode, modes } }: Lab, text: string): ParsedCommand | null {
+/** Returns null if the line does not parse. The lab itself reports that error to the user. */
+function parseInnermost({ language: { mode, modes } }: Lab, text: string): ParsedCommand | null {
   const parsed = parseLine(text, modes === undefined ? { mode } : { mode, modes })
-  return parsed.ok ? innermost(parsed.command) : null
+  return parsed.ok ? innermostCommand(parsed.command) : null
 }
 
-function meddles(command: ParsedCommand): boolean {
-  return faultChange(command) !== null || MEDDLING.has(command.name)
+function changesState(command: ParsedCommand): boolean {
+  return classifyFaultChange(command) !== null || STATE_CHANGING_COMMANDS.has(command.name)
 }
 
-export function isWrite(lab: Lab, text: string): boolean {
-  const command = commandIn(lab, text)
+export function isWriteCommand(lab: Lab, text: string): boolean {
+  const command = parseInnermost(lab, text)
   return command !== null && writesData(command)
 }

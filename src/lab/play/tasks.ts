@@ -1,55 +1,61 @@
-/** The tasks of a lesson (`# you:`): which command it waits for now, and what becomes of a line that the student types meanwhile. */
+/** Tracks the task (`# you:`) that a lesson is waiting for, and classifies the lines that the student types meanwhile. */
 import type { Lab } from '../lab.ts'
 import type { LabStep } from '../language/lab-types.ts'
-import { Turn } from './turn.ts'
+import { PendingLessonTask } from './turn.ts'
 
 /**
- * `done`: the command that the lesson waits for. `done-early`: the same, before its block has begun. `held`: a wrong attempt, which does not run, since the
- * rest of the lesson may fail by it. `missed`: another command, or the wrong attempt typed twice; it runs. `no-task`: the line has nothing to do with a task.
+ * - `done`: the expected command.
+ * - `done-early`: the expected command, typed before its block began.
+ * - `held`: a wrong attempt, withheld because it could break the rest of the lesson.
+ * - `missed`: another command, or a repeated wrong attempt. It runs.
+ * - `no-task`: unrelated to any task.
  */
-export type Typed = 'done' | 'done-early' | 'held' | 'missed' | 'no-task'
+export type TypedLineOutcome = 'done' | 'done-early' | 'held' | 'missed' | 'no-task'
 
-export class Tasks {
-  #waiting: Turn | null = null
-  /** Done before its block began. */
-  #early: Turn | null = null
-  /** The line before, if it was held. */
-  #held: string | null = null
+export class LessonTaskTracker {
+  #waiting: PendingLessonTask | null = null
+  /** A task that was completed before its block began. */
+  #early: PendingLessonTask | null = null
+  /** The previous line, if it was withheld. */
+  #heldLine: string | null = null
 
-  /** `coming`: the first step of the block that an Enter would begin now. If that is a task, the student need not press Enter first. */
-  typed(text: string, coming: { readonly lab: Lab; readonly step: LabStep } | null): Typed {
-    const early = coming?.step.yours === true ? new Turn(coming.lab, coming.step) : null
-    const took = (early ?? this.#waiting)?.take(text) ?? 'no'
-    const held = took === 'attempt' && text !== this.#held
-    this.#held = held ? text : null
+  /** `upcoming` is the first step of the next block. If that step is a task, the student may complete it without pressing Enter first. */
+  classifyLine(text: string, upcoming: { readonly lab: Lab; readonly step: LabStep } | null): TypedLineOutcome {
+    const early = upcoming?.step.yours === true ? new PendingLessonTask(upcoming.lab, upcoming.step) : null
+    const match = (early ?? this.#waiting)?.match(text) ?? 'no'
+    const held = match === 'attempt' && text !== this.#heldLine
+    this.#heldLine = held ? text : null
     if (held) return 'held'
-    if (took !== 'yes') return took === 'no' ? 'no-task' : 'missed'
+    if (match !== 'yes') return match === 'no' ? 'no-task' : 'missed'
     if (early === null) return 'done'
     this.#early = early
     return 'done-early'
   }
 
-  /** Resolves to the step as the student typed it; as it is written, if the task is skipped or `stopped` comes first. `begun`: the student is waited for. */
-  async wait(lab: Lab, written: LabStep, stopped: AbortSignal, begun: () => void): Promise<LabStep> {
+  /**
+   * Resolves to the step as the student typed it, or as written if the task is skipped or `stopped` aborts. Calls `onWaiting` when it
+   * starts to wait.
+   */
+  async wait(lab: Lab, written: LabStep, stopped: AbortSignal, onWaiting: () => void): Promise<LabStep> {
     const early = this.#early
     this.#early = null
     if (early?.written === written) return early.done
-    const turn = new Turn(lab, written)
-    const stopListening = turn.leaveWhen(stopped)
-    this.#waiting = turn
-    begun()
-    const step = await turn.done
+    const task = new PendingLessonTask(lab, written)
+    const stopListening = task.skipOnAbort(stopped)
+    this.#waiting = task
+    onWaiting()
+    const step = await task.done
     stopListening()
     this.#waiting = null
     return step
   }
 
-  /** The lesson does the command itself. */
+  /** Lets the lesson run the command itself. */
   skip(): void {
-    this.#waiting?.leave()
+    this.#waiting?.skip()
   }
 
-  /** For a fresh cluster: what was typed early may name a server that has another role there. */
+  /** Called for a fresh cluster, where a node named in an early answer may have a different role. */
   forgetEarly(): void {
     this.#early = null
   }

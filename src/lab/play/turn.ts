@@ -1,61 +1,64 @@
-/** One command that a lesson leaves to the student: waits until it is typed, or until the student leaves it to the lesson after all. */
-import { faultChange } from '../faults.ts'
+/** A command that the lesson asks the student to type. Completes when it is typed or skipped. */
+import { classifyFaultChange } from '../faults.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/ast.ts'
 import type { LabStep } from '../language/lab-types.ts'
 import { parseLine } from '../language/parse.ts'
-import { changesNothing, wordOf } from '../language/which-command.ts'
-import { setContext } from '../scope.ts'
-import { meant } from './meant.ts'
+import { isReadOnlyCommand, typedNameOf } from '../language/which-command.ts'
+import { setContextOf } from '../scope.ts'
+import { matchCommand } from './meant.ts'
 
 /**
- * `attempt`: it seems meant for the task, and would change the cluster in another way than the lesson needs. `other`: any other command that is
- * like the task's, or is a fault. `no`: it has nothing to do with the task.
+ * - `attempt`: seems meant for the task, but would change the cluster differently.
+ * - `other`: a harmless command of the same kind, or a fault when the task is not one.
+ * - `no`: unrelated to the task.
  */
-export type Taken = 'yes' | 'attempt' | 'other' | 'no'
+export type TaskMatch = 'yes' | 'attempt' | 'other' | 'no'
 
-function missed(wanted: ParsedCommand, typed: ParsedCommand): Taken {
-  if (wordOf(typed) === wordOf(wanted)) return changesNothing(typed.text) ? 'other' : 'attempt'
-  if (faultChange(typed) === null) return 'no'
-  return faultChange(wanted) === null ? 'other' : 'attempt'
+function classifyMismatch(wanted: ParsedCommand, typed: ParsedCommand): TaskMatch {
+  if (typedNameOf(typed) === typedNameOf(wanted)) return isReadOnlyCommand(typed.text) ? 'other' : 'attempt'
+  if (classifyFaultChange(typed) === null) return 'no'
+  return classifyFaultChange(wanted) === null ? 'other' : 'attempt'
 }
 
-export class Turn {
-  /** The step to take: as the lesson has it, or in the student's words where the lesson leaves a choice. */
+export class PendingLessonTask {
+  /** Resolves to the step to run: the lesson's own, or the student's version where the lesson allows a choice. */
   readonly done: Promise<LabStep>
   readonly written: LabStep
   readonly #lab: Lab
-  #end: (step: LabStep) => void = () => {}
+  #resolve: (step: LabStep) => void = () => {}
 
   constructor(lab: Lab, written: LabStep) {
     this.#lab = lab
     this.written = written
     this.done = new Promise((resolve) => {
-      this.#end = resolve
+      this.#resolve = resolve
     })
   }
 
-  /** From then on nobody waits for the student any more. Answers how to forget that. */
-  leaveWhen(signal: AbortSignal): () => void {
-    const leave = (): void => this.leave()
-    if (signal.aborted) leave()
-    signal.addEventListener('abort', leave, { once: true })
-    return () => signal.removeEventListener('abort', leave)
+  /** Skips the task when the signal aborts. Returns a function that removes the listener. */
+  skipOnAbort(signal: AbortSignal): () => void {
+    const skip = (): void => this.skip()
+    if (signal.aborted) skip()
+    signal.addEventListener('abort', skip, { once: true })
+    return () => signal.removeEventListener('abort', skip)
   }
 
-  take(text: string): Taken {
+  match(text: string): TaskMatch {
     const { run, session, language } = this.#lab
     const { mode, modes } = language
     const parsed = parseLine(text, modes === undefined ? { mode } : { mode, modes })
     if (!parsed.ok) return 'no'
     const { command } = this.written
-    const same = meant(command, parsed.command, setContext({ run, session }))
-    if (same === null) return missed(command, parsed.command)
-    this.#end(same === 'typed' ? { ...this.written, command: { ...parsed.command, background: command.background } } : this.written)
+    const equivalence = matchCommand(command, parsed.command, setContextOf({ run, session }))
+    if (equivalence === null) return classifyMismatch(command, parsed.command)
+    this.#resolve(
+      equivalence === 'typed' ? { ...this.written, command: { ...parsed.command, background: command.background } } : this.written,
+    )
     return 'yes'
   }
 
-  leave(): void {
-    this.#end(this.written)
+  skip(): void {
+    this.#resolve(this.written)
   }
 }

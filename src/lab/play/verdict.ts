@@ -1,42 +1,42 @@
-/** The end of a lesson: its checks, and the result as `run` would have it, kept in the run folder. */
+/** Runs a lesson's final checks, and saves the result in the run folder in the same format as `splitbrain run`. */
 import type { SuiteResult } from '../../report/result.ts'
 import type { LabRun } from '../language/lab-types.ts'
 import type { RunOptions } from '../run-options.ts'
-import type { BlockDraft } from '../suites/block.ts'
-import { keepLabText, keepResult } from '../suites/kept-results.ts'
+import type { BlockState } from '../suites/block.ts'
+import { writeLabText, writeSuiteResult } from '../suites/kept-results.ts'
 import type { LabSource } from '../suites/lab-files.ts'
-import { checksOf } from '../suites/suite-checks.ts'
-import { operationsOf, ribbonOf, suiteResult } from '../suites/suite-result.ts'
-import type { Stage } from './stage.ts'
+import { runFinalChecks } from '../suites/suite-checks.ts'
+import { buildSuiteResult, healthTimelineOf, operationCountsOf } from '../suites/suite-result.ts'
+import type { LessonCluster } from './stage.ts'
 
-export interface Judged {
+export interface PlayedLesson {
   readonly source: LabSource
   readonly labRun: LabRun
   readonly run: RunOptions
-  /** In the order of the file; those that did not run too. */
-  readonly blocks: readonly BlockDraft[]
-  /** Of the whole lesson. */
+  /** All blocks in file order, including those that did not run. */
+  readonly blocks: readonly BlockState[]
+  /** Returns the elapsed time of the whole lesson. */
   readonly ms: () => number
 }
 
-/** Null: the lab was stopped meanwhile. `told`: which check runs, how many have ended, and of how many. */
-export async function verdictOn(
-  { lab, runner, witness, startNs }: Stage,
-  { source, labRun, run, blocks, ms }: Judged,
-  told: (what: string, done: number, of: number) => void,
+/** Returns null if the lab was stopped meanwhile. `onProgress` receives the current check, the number finished and the total. */
+export async function runLessonChecks(
+  { lab, runner, witness, startNs }: LessonCluster,
+  { source, labRun, run, blocks, ms }: PlayedLesson,
+  onProgress: (what: string, done: number, of: number) => void,
 ): Promise<SuiteResult | null> {
   await runner.settle()
-  const ribbon = ribbonOf(lab, startNs)
-  const operations = operationsOf(lab)
+  const ribbon = healthTimelineOf(lab, startNs)
+  const operations = operationCountsOf(lab)
   const { verdicts } = witness
-  const checks = await checksOf(lab, source.lab.checks, labRun, lab.stopped, told)
-  await lab.run.lookAtHost()
+  const checks = await runFinalChecks(lab, source.lab.checks, labRun, lab.stopped, onProgress)
+  await lab.run.pollHost()
   if (lab.stopped.aborted) return null
   const { folder } = lab
-  const made = { source, labRun, run, round: 1, cut: 'none', folder, ms: ms() } as const
-  const suite = suiteResult({ ...made, blocks, witness, checks, verdicts, operations, ribbon })
-  keepLabText(folder, source.text)
-  keepResult(suite)
+  const common = { source, labRun, run, round: 1, cut: 'none', folder, ms: ms() } as const
+  const suite = buildSuiteResult({ ...common, blocks, witness, checks, verdicts, operations, ribbon })
+  writeLabText(folder, source.text)
+  writeSuiteResult(suite)
   lab.run.judged = true
   return suite
 }

@@ -1,8 +1,8 @@
 import type { ViewName } from '../language/view-names.ts'
 import type { PlayState } from './types.ts'
 
-/** The view that the newest block has asked for so far. It stays while the student reads what follows. Null: the usual one. */
-export function viewNow({ lesson, blocks, phase }: PlayState): ViewName | null {
+/** Returns the TUI view that the latest block has requested so far, or null for the default view. It stays while the student reads on. */
+export function requestedView({ lesson, blocks, phase }: PlayState): ViewName | null {
   if (phase.kind === 'rebuilding' || phase.kind === 'judging' || phase.kind === 'done') return null
   const at = Math.max(...blocks.keys())
   const part = lesson.parts[at]

@@ -1,37 +1,40 @@
 /**
- * The data of an earlier run's servers, copied for a run that is about to begin: what they left stays as it is. Until the copy is whole it stands
- * beside the runs, so that a lab which is stopped meanwhile leaves no half a run.
+ * Copies the node data of an earlier run for `--resume`, leaving the original untouched. The copy is staged outside the runs folder, so an
+ * interrupted copy never leaves a partial run.
  */
 import { randomBytes } from 'node:crypto'
 import { constants, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { EnvironmentFailure, reasonOf } from '../../host/failure.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../host/failure.ts'
 import { makeFolder } from '../../host/make-folder.ts'
-import { markedProcess, processMark } from '../../host/process-identity.ts'
+import { ownerMark, ownerStateOf } from '../../host/process-identity.ts'
 
 const PREFIX = 'copy-'
-/** Only in the copy: whose it is. */
-const OWNER = 'owner'
-/** A server's own while it runs. */
-const LOCK = 'lock'
+/** The file that identifies the process making the copy. It exists only in the staging folder. */
+const OWNER_FILE = 'owner'
+/** A node's lock file, which is not copied. */
+const LOCK_FILE = 'lock'
 
 export class DataCopy {
   readonly #folder: string
   readonly #atExit = (): void => this.discard()
 
-  /** Copies `data/` and `history.jsonl` of the run folder `from`; below `base` runs are kept. Rejects with EnvironmentFailure, and leaves nothing behind then. */
+  /**
+   * Copies `data/` and `history.jsonl` of the run folder `from` to a staging folder under `base`. On failure it cleans up and rejects with
+   * EnvironmentFailure.
+   */
   static async of(from: string, base: string): Promise<DataCopy> {
-    const beside = join(base, '.splitbrain')
-    const copy = new DataCopy(join(beside, `${PREFIX}${randomBytes(4).toString('hex')}`))
+    const stagingRoot = join(base, '.splitbrain')
+    const copy = new DataCopy(join(stagingRoot, `${PREFIX}${randomBytes(4).toString('hex')}`))
     try {
-      makeFolder(beside)
-      removeOrphans(beside)
-      await copy.#fill(from)
+      makeFolder(stagingRoot)
+      removeOrphans(stagingRoot)
+      await copy.#copyFiles(from)
       return copy
     } catch (cause) {
       copy.discard()
-      throw new EnvironmentFailure(`cannot copy the data of ${from}: ${reasonOf(cause)}`, cause)
+      throw new EnvironmentFailure(`cannot copy the data of ${from}: ${systemReasonOf(cause)}`, cause)
     }
   }
 
@@ -40,11 +43,11 @@ export class DataCopy {
     process.on('exit', this.#atExit)
   }
 
-  /** Into the folder of a run that has no data yet. */
+  /** Moves the copy into a run folder that has no data yet. */
   moveTo(run: string): void {
     renameSync(join(this.#folder, 'data'), join(run, 'data'))
     const history = join(this.#folder, 'history.jsonl')
-    if (existsSync(history)) renameSync(history, earlierHistory(run))
+    if (existsSync(history)) renameSync(history, earlierHistoryPath(run))
     this.discard()
   }
 
@@ -53,13 +56,13 @@ export class DataCopy {
     rmSync(this.#folder, { recursive: true, force: true })
   }
 
-  /** A file at a time, and a turn for whoever wants to stop it between two of them. */
-  async #fill(from: string): Promise<void> {
+  /** Yields to the event loop after each file, so that the copy can be interrupted. */
+  async #copyFiles(from: string): Promise<void> {
     mkdirSync(this.#folder)
-    writeFileSync(join(this.#folder, OWNER), processMark())
+    writeFileSync(join(this.#folder, OWNER_FILE), ownerMark())
     for (const path of filesOf(from)) {
       makeFolder(dirname(join(this.#folder, path)))
-      // Where the file system can, both have the same blocks until one of them is written to.
+      // Use a copy-on-write clone where the file system supports it.
       if (!path.endsWith('/')) copyFileSync(join(from, path), join(this.#folder, path), constants.COPYFILE_FICLONE)
       else makeFolder(join(this.#folder, path))
       await nextTurn()
@@ -67,34 +70,34 @@ export class DataCopy {
   }
 }
 
-/** What the earlier run asked and heard, until it is known what of it is there. */
-export function earlierHistory(run: string): string {
+/** The path of the earlier run's history, which is kept until it has been checked for lost writes. */
+export function earlierHistoryPath(run: string): string {
   return join(run, 'earlier.jsonl')
 }
 
-/** Folders end in a slash: the disk of a server that was wiped is an empty one. */
+/** Lists the paths to copy. Folders are included with a trailing slash, because a wiped node's folder is empty. */
 function filesOf(run: string): string[] {
   const ids = readdirSync(join(run, 'data'))
   const files = ids.flatMap((id) => {
-    const own = readdirSync(join(run, 'data', id)).filter((name) => name !== LOCK && !name.startsWith(`${LOCK}.`))
-    return [`data/${id}/`, ...own.map((name) => `data/${id}/${name}`)]
+    const names = readdirSync(join(run, 'data', id)).filter((name) => name !== LOCK_FILE && !name.startsWith(`${LOCK_FILE}.`))
+    return [`data/${id}/`, ...names.map((name) => `data/${id}/${name}`)]
   })
   return existsSync(join(run, 'history.jsonl')) ? ['data/', ...files, 'history.jsonl'] : ['data/', ...files]
 }
 
-/** Of labs that were killed while they copied. */
-function removeOrphans(beside: string): void {
-  for (const name of readdirSync(beside).filter((one) => one.startsWith(PREFIX))) {
-    const folder = join(beside, name)
+/** Removes staging folders of labs that were killed while copying. */
+function removeOrphans(stagingRoot: string): void {
+  for (const name of readdirSync(stagingRoot).filter((entry) => entry.startsWith(PREFIX))) {
+    const folder = join(stagingRoot, name)
     const owner = ownerOf(folder)
-    if (owner !== null && markedProcess(owner) === 'gone') rmSync(folder, { recursive: true, force: true })
+    if (owner !== null && ownerStateOf(owner) === 'gone') rmSync(folder, { recursive: true, force: true })
   }
 }
 
-/** Null for one that has just been made. */
+/** Returns null if the folder is so new that it has no owner file yet. */
 function ownerOf(folder: string): string | null {
   try {
-    return readFileSync(join(folder, OWNER), 'utf8')
+    return readFileSync(join(folder, OWNER_FILE), 'utf8')
   } catch {
     return null
   }

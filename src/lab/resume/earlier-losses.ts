@@ -1,21 +1,24 @@
-/** Whether all is there that the earlier run acknowledged: its history, ended by what the first reads of this run found, is judged once more. */
+/**
+ * Checks that a resumed cluster still has every write that the earlier run acknowledged, by appending the initial reads to that run's
+ * history.
+ */
 import { appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs'
 import type { Verdict } from '../../check/types.ts'
-import { closingReaders } from '../../history/closing-reads.ts'
+import { finalReadClients } from '../../history/closing-reads.ts'
 import { completionEvent, invokeEvent } from '../../history/entries.ts'
 import type { OperationResult } from '../../machine/contract.ts'
 import { checkInThread } from '../judge/check-thread.ts'
 
 const LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
-/** Beyond the numbers that a recorder gives. */
+/** Process numbers for the appended reads start above any that a recorder assigns. */
 const FIRST_PROCESS = 2 ** 32
-/** Bytes. The last line of a history is shorter, but for one with a large value. */
-const LAST_LINE = 1_000_000
+/** How far back to search for the last line feed. Only a line with a very large value is longer. */
+const MAX_LAST_LINE_BYTES = 1_000_000
 
-/** Adds to `file`. `endNs`: on the clock of the earlier run. */
-export async function judgeEarlier(file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<Verdict> {
-  dropHalfLine(file)
-  const [client = ''] = closingReaders
+/** Appends the reads to `file` at `endNs`, a time on the earlier run's clock, and runs the `nothing-lost` checker. */
+export async function checkEarlierWrites(file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<Verdict> {
+  truncatePartialLine(file)
+  const [client = ''] = finalReadClients
   const lines = [...found].flatMap(([key, result], at) => {
     const request = { f: 'get', key, value: null, timeoutMs: 0 }
     const process = FIRST_PROCESS + at
@@ -28,15 +31,15 @@ export async function judgeEarlier(file: string, found: ReadonlyMap<string, Oper
   return checkInThread({ path: file, checker: 'nothing-lost', limits: LIMITS })
 }
 
-/** Of a lab that was killed while it wrote. */
-function dropHalfLine(file: string): void {
+/** Removes an incomplete last line, which a lab leaves if it is killed during a write. */
+function truncatePartialLine(file: string): void {
   const fd = openSync(file, 'r+')
   try {
     const { size } = fstatSync(fd)
-    const end = Buffer.alloc(Math.min(size, LAST_LINE))
+    const end = Buffer.alloc(Math.min(size, MAX_LAST_LINE_BYTES))
     readSync(fd, end, 0, end.length, size - end.length)
-    const whole = end.lastIndexOf('\n') + 1
-    if (whole < end.length) ftruncateSync(fd, size - end.length + whole)
+    const completeLength = end.lastIndexOf('\n') + 1
+    if (completeLength < end.length) ftruncateSync(fd, size - end.length + completeLength)
   } finally {
     closeSync(fd)
   }

@@ -1,27 +1,27 @@
-/** The writes that a recorded history tells of, read once through, whatever its length. */
+/** Streams the writes of a recorded history of any length, in one pass. */
 import { createReadStream } from 'node:fs'
 import { BadHistory } from '../../history/bad-history.ts'
 import { parseHistoryLine } from '../../history/read.ts'
 import type { HistoryEvent } from '../../history/types.ts'
-import { ByteLines } from '../../stream/byte-lines.ts'
+import { ByteLineSplitter } from '../../stream/byte-lines.ts'
 
 export interface RecordedWrite {
   readonly invoke: HistoryEvent
-  /** Or the name of a queue, where `f` is `push`. */
+  /** The key, or the queue name for a `push`. */
   readonly key: string
-  /** Null: nobody heard what became of it. */
+  /** The completion event; null if none was recorded. */
   readonly completion: HistoryEvent | null
 }
 
 const WRITES: ReadonlySet<string> = new Set(['put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'push'])
 
-/** Those that happened or may have, each as soon as its answer is read, the unanswered last. Lines that a killed lab left unfinished are left out. */
+/** Yields every write that took effect or may have, in completion order, with pending ones last. Partial lines are skipped. */
 export async function* recordedWrites(file: string): AsyncGenerator<RecordedWrite, void> {
   const pending = new Map<number, RecordedWrite>()
-  const lines = new ByteLines()
+  const lines = new ByteLineSplitter()
   for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
     for (const { text } of lines.feed(chunk)) {
-      const event = text === null ? null : eventIn(text)
+      const event = text === null ? null : parseEvent(text)
       if (event === null) continue
       if (event.type === 'invoke') {
         if (event.key !== null && WRITES.has(event.f)) pending.set(event.process, { invoke: event, key: event.key, completion: null })
@@ -35,7 +35,7 @@ export async function* recordedWrites(file: string): AsyncGenerator<RecordedWrit
   yield* pending.values()
 }
 
-function eventIn(text: string): HistoryEvent | null {
+function parseEvent(text: string): HistoryEvent | null {
   try {
     const entry = parseHistoryLine(text, 1)
     return entry?.type === 'fault' ? null : entry

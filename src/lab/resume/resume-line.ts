@@ -1,14 +1,14 @@
 import { dirname, join } from 'node:path'
-import { quoted } from '../../to-type.ts'
+import { shellQuote } from '../../to-type.ts'
 import type { RunOptions } from '../run-options.ts'
 
-/** The command line that lets the same cluster go on once more, from where it did; empty for a cluster that began with nothing. */
-export function resumeLine({ goesOnFrom, baseDir, settings, seed }: RunOptions): string {
+/** Returns the command line that resumes from the same earlier run with the same settings; empty if this run was not resumed. */
+export function resumeCommandLine({ resumeFrom: goesOnFrom, baseDir, settings, seed }: RunOptions): string {
   if (goesOnFrom === undefined) return ''
   const { folder, name } = goesOnFrom
-  const isKeptHere = dirname(folder) === join(baseDir, '.splitbrain', 'runs')
-  const now = { ...settings, seed: String(seed) }
-  const had: Readonly<Record<string, string>> = { ...goesOnFrom.settings, seed: String(goesOnFrom.seed) }
-  const flags = Object.entries(now).flatMap(([word, value]) => (had[word] === value ? [] : [` --${word} ${value}`]))
-  return `splitbrain --resume ${isKeptHere ? name : quoted(folder)}${flags.join('')}`
+  const isLocalRun = dirname(folder) === join(baseDir, '.splitbrain', 'runs')
+  const current = { ...settings, seed: String(seed) }
+  const previous: Readonly<Record<string, string>> = { ...goesOnFrom.settings, seed: String(goesOnFrom.seed) }
+  const flags = Object.entries(current).flatMap(([setting, value]) => (previous[setting] === value ? [] : [` --${setting} ${value}`]))
+  return `splitbrain --resume ${isLocalRun ? name : shellQuote(folder)}${flags.join('')}`
 }

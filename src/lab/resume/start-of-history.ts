@@ -1,49 +1,49 @@
-/** What the first reads found, as the writes with which a history begins. */
+/** Converts the initial reads of a resumed cluster into the synthetic writes that start its history. */
 import type { EarlierWrite } from '../../history/earlier-writes.ts'
 import type { OperationResult } from '../../machine/contract.ts'
 import { type RecordedWrite, recordedWrites } from './recorded-writes.ts'
 
-export interface FirstLook {
+export interface InitialReadResults {
   readonly found: ReadonlyMap<string, OperationResult>
-  /** Keys that did not answer. */
+  /** Keys whose initial read failed. */
   readonly unread: ReadonlySet<string>
-  /** Their jobs may still come out. */
+  /** Queues of the earlier run, whose jobs may still be delivered. */
   readonly queues: ReadonlySet<string>
 }
 
 /**
- * A key that was read begins with what it held. One that did not answer may hold whatever was ever written to it. `file`: the earlier history, which is
- * read once more where the reads alone do not say enough. Rejects when it cannot be.
+ * A key that was read starts with that value; an unread key may hold any value ever written to it. The earlier history in `file` is read
+ * again for siblings, unread keys and queues, and the promise rejects if that fails.
  */
-export async function startOfHistory(file: string, { found, unread, queues }: FirstLook): Promise<EarlierWrite[]> {
+export async function buildInitialWrites(file: string, { found, unread, queues }: InitialReadResults): Promise<EarlierWrite[]> {
   const writes: EarlierWrite[] = []
-  /** Versions that stood beside others: which of the values is whose, a read does not say. */
-  const beside = new Map<string, string>()
+  /** The key of each sibling version. A read does not say which value belongs to which version. */
+  const siblingVersions = new Map<string, string>()
   for (const [key, result] of found) {
     const seen = result.lineage?.seen ?? []
-    if (seen.length > 1) for (const name of seen) beside.set(name, key)
-    else writes.push(...held(key, result))
+    if (seen.length > 1) for (const name of seen) siblingVersions.set(name, key)
+    else writes.push(...writesForReadValue(key, result))
   }
-  if (beside.size + unread.size + queues.size === 0) return writes
+  if (siblingVersions.size + unread.size + queues.size === 0) return writes
   for await (const write of recordedWrites(file)) {
     const made = write.completion?.lineage?.made
-    if (made !== undefined && beside.delete(made)) writes.push(asItWas(write))
-    else if (write.invoke.f === 'push' || unread.has(write.key)) writes.push(perhaps(write))
+    if (made !== undefined && siblingVersions.delete(made)) writes.push(siblingWrite(write))
+    else if (write.invoke.f === 'push' || unread.has(write.key)) writes.push(indeterminateWrite(write))
   }
-  // The lab that ran was killed before it could write them down.
-  for (const [made, key] of beside) writes.push({ f: 'resolve', key, value: null, lineage: { made, over: [] } })
+  // The remaining versions are missing from the history, because the earlier lab was killed before recording them.
+  for (const [made, key] of siblingVersions) writes.push({ f: 'resolve', key, value: null, lineage: { made, over: [] } })
   return writes
 }
 
-function held(key: string, { value = null, lineage }: OperationResult): EarlierWrite[] {
+function writesForReadValue(key: string, { value = null, lineage }: OperationResult): EarlierWrite[] {
   const put = { f: 'put', key, value, answer: value }
   if (lineage === undefined) return value === null ? [] : [put]
-  // That nothing is there was made, too: by a delete of which nothing is left.
+  // An absent key needs a version too: it may result from a delete whose tombstone was purged.
   const [made = `earlier-run.${key}`] = lineage.seen ?? []
   return [{ ...put, lineage: { made, over: [] } }]
 }
 
-function asItWas({ invoke, completion }: RecordedWrite): EarlierWrite {
+function siblingWrite({ invoke, completion }: RecordedWrite): EarlierWrite {
   const { f, key, value } = invoke
   const lineage = { made: completion?.lineage?.made ?? '', over: [] }
   const wrote = f === 'put' || f === 'del' || value === null ? value : completion?.type === 'ok' ? completion.value : undefined
@@ -52,7 +52,7 @@ function asItWas({ invoke, completion }: RecordedWrite): EarlierWrite {
     : { f: 'resolve', key, value: null, lineage }
 }
 
-function perhaps({ invoke, completion }: RecordedWrite): EarlierWrite {
+function indeterminateWrite({ invoke, completion }: RecordedWrite): EarlierWrite {
   const { f, key, value } = invoke
   const lineage = completion?.lineage
   return { f, key, value, ...(lineage === undefined ? {} : { lineage }) }

@@ -1,33 +1,33 @@
 /**
- * Numbers for the lives of clients and for loads, kept in the run folder. In Dynamo mode a client names its writes by them, and two writes of one name
- * count as one: so who opens the cluster again goes on behind them.
+ * Persistent counters for client incarnations and load epochs. Dynamo clients derive write ids from them, and writes with the same id count
+ * as one, so a resumed run must continue the numbering.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EnvironmentFailure, messageOf } from '../../host/failure.ts'
-import { replaceFile } from '../../host/whole-file.ts'
+import { writeFileAtomically } from '../../host/whole-file.ts'
 
-export interface LivesSoFar {
+export interface IncarnationCounters {
   readonly clients: number
   readonly loads: number
 }
 
-export class ClientLives {
+export class ClientIncarnations {
   readonly #folder: string
-  #last: LivesSoFar
+  #last: IncarnationCounters
 
-  constructor(folder: string, before: LivesSoFar = { clients: 0, loads: 0 }) {
+  constructor(folder: string, before: IncarnationCounters = { clients: 0, loads: 0 }) {
     this.#folder = folder
     this.#last = before
   }
 
-  /** Throws EnvironmentFailure when it cannot be kept. */
-  next(of: keyof LivesSoFar): number {
+  /** Increments and stores a counter. Throws EnvironmentFailure if it cannot be written. */
+  next(of: keyof IncarnationCounters): number {
     this.#last = { ...this.#last, [of]: this.#last[of] + 1 }
-    // From a folder that was removed nobody goes on.
+    // A deleted run folder cannot be resumed, so there is no need to store the counter.
     if (!existsSync(this.#folder)) return this.#last[of]
     try {
-      replaceFile(fileIn(this.#folder), `${JSON.stringify(this.#last)}\n`)
+      writeFileAtomically(counterFileIn(this.#folder), `${JSON.stringify(this.#last)}\n`)
     } catch (error) {
       throw new EnvironmentFailure(`cannot write the run folder ${this.#folder}: ${messageOf(error)}`, error)
     }
@@ -35,15 +35,15 @@ export class ClientLives {
   }
 }
 
-/** Null for a run of a version that kept none. */
-export function readClientLives(folder: string): LivesSoFar | null {
-  const file = fileIn(folder)
+/** Returns null for a run from a version that did not store the counters. */
+export function readClientIncarnations(folder: string): IncarnationCounters | null {
+  const file = counterFileIn(folder)
   if (!existsSync(file)) return null
   const { clients, loads } = JSON.parse(readFileSync(file, 'utf8'))
   if (!Number.isSafeInteger(clients) || !Number.isSafeInteger(loads)) throw new RangeError(`${file} has no numbers of lives`)
   return { clients, loads }
 }
 
-function fileIn(folder: string): string {
+function counterFileIn(folder: string): string {
   return join(folder, 'clients.json')
 }

@@ -1,12 +1,12 @@
-/** How each part that is open is closed; the one opened last goes first. */
-export class Closers {
+/** A stack of cleanup functions, run in reverse order of registration. */
+export class CleanupStack {
   readonly #closers: (() => unknown)[] = []
 
   push(...closers: readonly (() => unknown)[]): void {
     this.#closers.push(...closers)
   }
 
-  /** Every part is closed, also when one of them fails; the first failure is thrown afterwards. */
+  /** Runs every cleanup even if one throws, then rethrows the first error. */
   async close(): Promise<void> {
     const failures: unknown[] = []
     for (let close = this.#closers.pop(); close !== undefined; close = this.#closers.pop()) {

@@ -1,8 +1,8 @@
-/** The running cluster as a mode's commands, key subjects and checks see it: they read, and change nothing. */
-import type { ClusterPort } from '../../modes/mode.ts'
+/** Adapts a run to `ClusterPort`, the read-only view that a mode's commands, key subjects and live checks use. */
+import type { ClusterInspector } from '../../modes/mode.ts'
 import type { Run } from './run.ts'
 
-export function portOf(run: Run): ClusterPort {
+export function clusterPortOf(run: Run): ClusterInspector {
   return {
     nodes: () => run.views(),
     refresh: async () => {
@@ -10,7 +10,7 @@ export function portOf(run: Run): ClusterPort {
       return run.views()
     },
     settings: run.settings,
-    // A node that has left since it was named answers nothing.
+    // The node may have left since it was named; it then answers null.
     inspect: async (node, query) => (run.processViews().some(({ id }) => id === node) ? run.inspect(node, query) : null),
   }
 }

@@ -1,13 +1,13 @@
-/** The one event stream: everything a person, a report or a replay may want, written in one place. */
+/** The event stream of a run: delivers events to listeners and appends them to events.jsonl, for reports and replay. */
 import { closeSync, openSync, write } from 'node:fs'
 import { isSample } from '../../stream/events.ts'
 import type { LabEvent } from '../types.ts'
 
-const REMEMBERED = 5_000
-/** What a lab that is killed at most leaves out of its file. */
+const MAX_RECENT_EVENTS = 5_000
+/** The flush interval, which bounds the events lost if the lab is killed. */
 const FLUSH_EVERY_MS = 250
-/** Waiting for a disk that does not write: samples beyond are left out, the lines for people never. */
-const MOST_WAITING = 4_000_000
+/** If a stalled disk lets the buffer grow beyond this, samples are dropped from the file. Other events never are. */
+const MAX_BUFFERED_CHARS = 4_000_000
 
 export class EventStream {
   readonly #file: number
@@ -15,7 +15,7 @@ export class EventStream {
   readonly #listeners = new Set<(event: LabEvent) => void>()
   readonly #recent: LabEvent[] = []
   readonly #timer: NodeJS.Timeout
-  #waiting = ''
+  #buffered = ''
   #writing: Promise<void> | null = null
   #closing: Promise<void> | null = null
 
@@ -26,13 +26,13 @@ export class EventStream {
     this.#timer.unref()
   }
 
-  /** After `close` nothing is told any more: what a stopping part still says has no reader. `fields` may say when it was: `time`. */
+  /** Emits an event; `fields.time` overrides its timestamp. Events emitted after `close` are ignored. */
   emit(type: string, text?: string, fields: Readonly<Record<string, unknown>> = {}): void {
     if (this.#closing !== null) return
     const event: LabEvent = { time: this.#nowNs(), type, ...(text === undefined ? {} : { text }), ...fields }
     const sample = isSample(type)
     if (!sample) this.#remember(event)
-    if (!sample || this.#waiting.length < MOST_WAITING) this.#waiting += `${JSON.stringify(event)}\n`
+    if (!sample || this.#buffered.length < MAX_BUFFERED_CHARS) this.#buffered += `${JSON.stringify(event)}\n`
     for (const listener of this.#listeners) listener(event)
   }
 
@@ -42,19 +42,19 @@ export class EventStream {
     return () => this.#listeners.delete(listener)
   }
 
-  /** The newest events, oldest first, without the samples of the picture. */
-  recent(count = REMEMBERED): readonly LabEvent[] {
+  /** Returns the most recent events, oldest first, without samples. */
+  recent(count = MAX_RECENT_EVENTS): readonly LabEvent[] {
     return this.#recent.slice(-count)
   }
 
-  /** Resolves when everything that was told until now is in the file. */
+  /** Resolves when every event emitted so far is in the file. */
   async settle(): Promise<void> {
     await this.#writing
     if (this.#closing === null) this.#flush()
     await this.#writing
   }
 
-  /** Resolves when everything is in the file, as far as the disk takes it. */
+  /** Flushes and closes the file. Write errors are ignored. */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
@@ -63,26 +63,26 @@ export class EventStream {
   async #close(): Promise<void> {
     clearInterval(this.#timer)
     await this.#writing
-    if (this.#waiting !== '') await this.#write(Buffer.from(this.#waiting), 0)
+    if (this.#buffered !== '') await this.#write(Buffer.from(this.#buffered), 0)
     closeSync(this.#file)
   }
 
   #remember(event: LabEvent): void {
     this.#recent.push(event)
-    if (this.#recent.length > REMEMBERED) this.#recent.splice(0, REMEMBERED / 5)
+    if (this.#recent.length > MAX_RECENT_EVENTS) this.#recent.splice(0, MAX_RECENT_EVENTS / 5)
   }
 
-  /** Off the lab's thread, one write after the other: a slow disk must not hold up a packet's clock or a key. */
+  /** Writes asynchronously, one batch at a time, so that a slow disk delays neither timers nor key presses. */
   #flush(): void {
-    if (this.#waiting === '' || this.#writing !== null) return
-    const bytes = Buffer.from(this.#waiting)
-    this.#waiting = ''
+    if (this.#buffered === '' || this.#writing !== null) return
+    const bytes = Buffer.from(this.#buffered)
+    this.#buffered = ''
     this.#writing = this.#write(bytes, 0).finally(() => {
       this.#writing = null
     })
   }
 
-  /** A disk that refuses loses the picture of the run, not the run: the history, which is judged, has a file of its own. */
+  /** A write error loses events but does not fail the run, because the checkers use the separate history file. */
   #write(bytes: Buffer, from: number): Promise<void> {
     return new Promise((resolve) => {
       write(this.#file, bytes, from, bytes.length - from, null, (error, written) => {

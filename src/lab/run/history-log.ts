@@ -1,57 +1,57 @@
-/** The history of one run: in memory for facts, in history.jsonl for checkers and for whoever reads it later. */
+/** The operation history of a run: kept in memory for `expect`, and written to history.jsonl for checkers and reports. */
 import { appendFileSync, closeSync, openSync } from 'node:fs'
 import type { EventColumns } from '../../history/event-columns.ts'
-import { Recorder, type RecorderOptions } from '../../history/recorder.ts'
+import { HistoryRecorder, type RecorderOptions } from '../../history/recorder.ts'
 import { EnvironmentFailure, messageOf } from '../../host/failure.ts'
 
 const WRITE_EVERY_MS = 200
 
 export interface HistoryLogOptions extends Omit<RecorderOptions, 'sink'> {
-  /** The disk refused: once. What is judged from now on would lack something. */
+  /** Called once, on the first write error. Later verdicts would rest on an incomplete history. */
   onUnwritable(error: Error): void
 }
 
 export class HistoryLog {
   readonly path: string
-  readonly recorder: Recorder
+  readonly recorder: HistoryRecorder
   readonly #timer: NodeJS.Timeout
   readonly #file: number
   readonly #onUnwritable: (error: Error) => void
   #lines = ''
   #bytes = 0
-  #unwritable: Error | null = null
+  #writeError: Error | null = null
 
   constructor(path: string, { onUnwritable, ...options }: HistoryLogOptions) {
     this.path = path
     this.#file = openSync(path, 'w')
     this.#onUnwritable = onUnwritable
-    this.recorder = new Recorder({ ...options, sink: { write: (line) => this.#keep(line) } })
+    this.recorder = new HistoryRecorder({ ...options, sink: { write: (line) => this.#bufferLine(line) } })
     this.#timer = setInterval(() => this.#tick(), WRITE_EVERY_MS)
   }
 
-  /** In time order, up to where the slowest thread has told. */
+  /** Returns the events in time order, up to the point that the slowest recording thread has reported. */
   events(): EventColumns {
     return this.recorder.events()
   }
 
-  /** As `events`, but a moment behind, so that to look often moves no answer: the list itself, which grows. */
-  told(): EventColumns {
+  /** Returns the live, growing list, slightly behind `events`. It forces no flush, so frequent polling does not affect the history. */
+  writtenEvents(): EventColumns {
     return this.recorder.written()
   }
 
-  /** As `events`, and all of it is in the file. Throws when the disk refuses. */
+  /** Like `events`, but also writes everything to the file. Throws on a write error. */
   settle(): EventColumns {
     const events = this.recorder.events()
     this.#write()
     return events
   }
 
-  /** Whole lines that are in the file, in bytes. */
+  /** Number of bytes in the file, counting only complete lines. */
   get bytes(): number {
     return this.#bytes
   }
 
-  /** Throws when the disk refuses what is left. */
+  /** Throws if the remaining lines cannot be written. */
   close(): void {
     clearInterval(this.#timer)
     this.recorder.close()
@@ -62,15 +62,15 @@ export class HistoryLog {
     }
   }
 
-  /** What nobody can write any more is not gathered. */
-  #keep(line: string): void {
-    if (this.#unwritable !== null) return
+  /** Stops buffering after a write error. */
+  #bufferLine(line: string): void {
+    if (this.#writeError !== null) return
     this.#lines += `${line}\n`
   }
 
   #tick(): void {
     this.recorder.flush()
-    if (this.#unwritable !== null) return
+    if (this.#writeError !== null) return
     try {
       this.#write()
     } catch (error) {
@@ -78,15 +78,15 @@ export class HistoryLog {
     }
   }
 
-  /** Once it failed, always: part of a line may be in the file. */
+  /** A write error is permanent, because the file may end in a partial line. */
   #write(): void {
-    if (this.#unwritable !== null) throw this.#unwritable
+    if (this.#writeError !== null) throw this.#writeError
     if (this.#lines === '') return
     try {
       appendFileSync(this.#file, this.#lines)
     } catch (error) {
-      this.#unwritable = new EnvironmentFailure(`${this.path} cannot be written: ${messageOf(error)}`, error)
-      throw this.#unwritable
+      this.#writeError = new EnvironmentFailure(`${this.path} cannot be written: ${messageOf(error)}`, error)
+      throw this.#writeError
     }
     this.#bytes += Buffer.byteLength(this.#lines)
     this.#lines = ''

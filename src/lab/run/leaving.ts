@@ -1,87 +1,87 @@
 /**
- * Nodes that were asked to leave. Whom each of them waits for is told, and its process ends once it has handed over what it has, whether
- * or not a command still waits for that.
+ * Tracks nodes that were asked to leave the ring. Reports what each is waiting for, and stops its process once its handoff is complete,
+ * even if no command is still waiting.
  */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Departure, NodeView } from '../../modes/mode.ts'
+import type { LeaveProgress, NodeView } from '../../modes/mode.ts'
 import { retireNode } from './come-and-go.ts'
 import type { Run } from './run.ts'
 
-const LOOK_MS = 200
-/** What a node waits for is told once it has been the same for so many looks. */
-const TOLD_AFTER = 10
-/** A member that after so many looks has not begun to leave does not hear that it is asked, or cannot answer. */
-const SILENT_AFTER = 50
+const POLL_MS = 200
+/** The reason for a wait is reported once it has been unchanged for this many polls. */
+const POLLS_BEFORE_REPORT = 10
+/** A member that has not started to leave after this many polls is considered unreachable. */
+const POLLS_BEFORE_SILENT = 50
 
-/** What shows that a leave has ended, before the protocol answers or without that. `silent`: it is a member still. */
-export type LeaveEnd = 'left' | 'silent' | 'dead' | 'removed' | 'back'
+/** How a leave ended, as observed from node statuses instead of the protocol's reply. `silent` means that the node is still a member. */
+export type LeaveOutcome = 'left' | 'silent' | 'dead' | 'removed' | 'back'
 
-interface Leaver {
-  /** The commands that wait for it. None: they were given up, or their time was over. */
-  readonly ends: Set<(end: LeaveEnd) => void>
-  /** Looks in a row that found a member which has not begun to leave. */
-  silent: number
-  waits: string
-  /** Looks in a row that found it waiting for just that. */
-  same: number
+interface LeavingNode {
+  /** Callbacks of the commands that wait for this node. Empty if all were cancelled or timed out. */
+  readonly waiters: Set<(end: LeaveOutcome) => void>
+  /** Number of consecutive polls in which the node had not started to leave. */
+  silentPolls: number
+  waitingFor: string
+  /** Number of consecutive polls in which `waitingFor` did not change. */
+  unchangedPolls: number
 }
 
-export class Leaving {
+export class LeaveTracker {
   readonly #run: Run
-  readonly #leavers = new Map<EndpointId, Leaver>()
+  readonly #leavers = new Map<EndpointId, LeavingNode>()
   #timer: NodeJS.Timeout | null = null
 
   constructor(run: Run) {
     this.#run = run
   }
 
-  /** `ended` may stay open: then nothing shows. After `stop` no command waits for it; it may still leave. */
-  watch(node: EndpointId): { readonly ended: Promise<LeaveEnd>; stop(): void } {
-    const leaver = this.#leavers.get(node) ?? { ends: new Set(), silent: 0, waits: '', same: 0 }
+  /** Watches a leave; `ended` may never resolve. `stop` only ends the wait, and the node may still leave. */
+  watch(node: EndpointId): { readonly ended: Promise<LeaveOutcome>; stop(): void } {
+    const leaver = this.#leavers.get(node) ?? { waiters: new Set(), silentPolls: 0, waitingFor: '', unchangedPolls: 0 }
     this.#leavers.set(node, leaver)
-    leaver.silent = 0
-    this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
-    let end: (end: LeaveEnd) => void = () => {}
-    const ended = new Promise<LeaveEnd>((resolve) => {
+    leaver.silentPolls = 0
+    this.#timer ??= setInterval(() => this.#poll(), POLL_MS).unref()
+    let end: (end: LeaveOutcome) => void = () => {}
+    const ended = new Promise<LeaveOutcome>((resolve) => {
       end = resolve
     })
-    leaver.ends.add(end)
-    return { ended, stop: () => leaver.ends.delete(end) }
+    leaver.waiters.add(end)
+    return { ended, stop: () => leaver.waiters.delete(end) }
   }
 
   forget(node: EndpointId): void {
     this.#leavers.delete(node)
   }
 
-  /** It is removed, or is to join again: commands that wait for its leave end now, and nobody asks it to leave any more. */
-  callOff(node: EndpointId, how: 'removed' | 'back'): void {
+  /** Cancels a leave because the node was removed or is rejoining, and ends the commands that wait for it. */
+  cancel(node: EndpointId, outcome: 'removed' | 'back'): void {
     const leaver = this.#leavers.get(node)
     this.forget(node)
-    if (leaver !== undefined) tell(leaver, how)
+    if (leaver !== undefined) notifyWaiters(leaver, outcome)
   }
 
-  /** Out of the ring, but for what it has to hand over. */
-  isOut(node: EndpointId): boolean {
+  /** Whether the node is out of the ring and only handing off its data. */
+  isDraining(node: EndpointId): boolean {
     const view = this.#run.views().find(({ id }) => id === node)
     return view !== undefined && this.#departureOf(view) !== null
   }
 
-  /** Those that are on their way out, or were just asked to go. */
+  /** The nodes that are draining or were just asked to leave. */
   get nodes(): readonly EndpointId[] {
-    return [...this.#leavers].flatMap(([id, { ends }]) => (ends.size > 0 || this.isOut(id) ? [id] : []))
+    return [...this.#leavers].flatMap(([id, { waiters: ends }]) => (ends.size > 0 || this.isDraining(id) ? [id] : []))
   }
 
-  /** `n4, which is dead`; null for one that is not waited for. */
+  /** Describes what the node is waiting for, such as `n4, which is dead`. Returns null for an unknown node. */
   waitsFor(node: EndpointId): string | null {
     const view = this.#run.views().find(({ id }) => id === node)
-    return view === undefined ? null : this.#words(view)
+    return view === undefined ? null : this.#describeWait(view)
   }
 
-  #departureOf({ status }: NodeView): Departure | null {
-    return this.#run.mode.departure?.(status) ?? null
+  #departureOf({ status }: NodeView): LeaveProgress | null {
+    return this.#run.mode.leaveProgress?.(status) ?? null
   }
 
-  #look(): void {
+  #poll(): void {
     const run = this.#run
     if ((this.#leavers.size === 0 || run.ending.aborted) && this.#timer !== null) {
       clearInterval(this.#timer)
@@ -93,39 +93,40 @@ export class Leaving {
       const view = views.get(id)
       if (view === undefined) {
         this.forget(id)
-        tell(leaver, 'removed')
-      } else if (view.state === 'dead') tell(leaver, 'dead')
-      else if (this.#departureOf(view)?.done === true) this.#gone(id, leaver)
-      else this.#follow(view, leaver)
+        notifyWaiters(leaver, 'removed')
+      } else if (view.state === 'dead') notifyWaiters(leaver, 'dead')
+      else if (this.#departureOf(view)?.done === true) this.#onDrained(id, leaver)
+      else this.#trackProgress(view, leaver)
     }
   }
 
-  #gone(id: EndpointId, leaver: Leaver): void {
-    if (leaver.ends.size > 0) {
-      tell(leaver, 'left')
+  #onDrained(id: EndpointId, leaver: LeavingNode): void {
+    if (leaver.waiters.size > 0) {
+      notifyWaiters(leaver, 'left')
       return
     }
     this.forget(id)
     const run = this.#run
-    void run.turns.take([id], async () => {
-      if (!run.cluster.ids.includes(id) || !this.isOut(id)) return
+    void run.turns.runExclusive([id], async () => {
+      if (!run.cluster.ids.includes(id) || !this.isDraining(id)) return
       await retireNode(run, id)
       run.events.emit('note', `${id} has left: others have all it had, and its process is stopped`)
     })
   }
 
-  #follow(view: NodeView, leaver: Leaver): void {
-    const isSilent = this.#run.mode.departure !== undefined && this.#departureOf(view) === null
-    leaver.silent = isSilent ? leaver.silent + 1 : 0
-    if (leaver.silent >= SILENT_AFTER * this.#run.options.patience) tell(leaver, 'silent')
-    const waits = this.#words(view)
-    leaver.same = waits === leaver.waits ? leaver.same + 1 : 0
-    leaver.waits = waits
-    if (leaver.same === TOLD_AFTER && leaver.ends.size > 0) this.#run.events.emit('note', `leave ${view.id} waits for ${waits}`)
+  #trackProgress(view: NodeView, leaver: LeavingNode): void {
+    const isSilent = this.#run.mode.leaveProgress !== undefined && this.#departureOf(view) === null
+    leaver.silentPolls = isSilent ? leaver.silentPolls + 1 : 0
+    if (leaver.silentPolls >= POLLS_BEFORE_SILENT * this.#run.options.patience) notifyWaiters(leaver, 'silent')
+    const waits = this.#describeWait(view)
+    leaver.unchangedPolls = waits === leaver.waitingFor ? leaver.unchangedPolls + 1 : 0
+    leaver.waitingFor = waits
+    if (leaver.unchangedPolls === POLLS_BEFORE_REPORT && leaver.waiters.size > 0)
+      this.#run.events.emit('note', `leave ${view.id} waits for ${waits}`)
   }
 
-  /** A sleeper and a member that has not begun are waited for themselves. */
-  #words(view: NodeView): string {
+  /** If the node is not live or has not started to leave, the wait is for the node itself. */
+  #describeWait(view: NodeView): string {
     const awaited = view.state === 'live' ? (this.#departureOf(view)?.waitsFor ?? [view.id]) : [view.id]
     const states = new Map(this.#run.views().map(({ id, state }) => [id, state]))
     const stopped = awaited.filter((id) => states.get(id) !== 'live')
@@ -134,6 +135,6 @@ export class Leaving {
   }
 }
 
-function tell({ ends }: Leaver, how: LeaveEnd): void {
-  for (const end of ends) end(how)
+function notifyWaiters({ waiters: ends }: LeavingNode, outcome: LeaveOutcome): void {
+  for (const end of ends) end(outcome)
 }

@@ -1,85 +1,85 @@
-/** The load of a run: at most one at a time, its operations in the history beside those of the prompt. */
-import { type Load, type LoadOptions, startLoad } from '../../client/load.ts'
+/** Starts and stops the load generator of a run, one load at a time. Its operations go into the run's history. */
+import { type LoadGenerator, type LoadOptions, startLoad } from '../../client/load.ts'
 import type { LoadPlan, LoadReport } from '../../client/types.ts'
-import type { Recorder, RecorderSource } from '../../history/recorder.ts'
+import type { HistoryRecorder, RecorderSource } from '../../history/recorder.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { Refusal } from '../answer.ts'
 
-export type LoadSurroundings = Omit<LoadOptions, 'epoch' | 'onReport'>
+export type LoadEnvironment = Omit<LoadOptions, 'epoch' | 'onReport'>
 
-interface AtWork {
-  readonly load: Load
+interface ActiveLoad {
+  readonly load: LoadGenerator
   readonly clients: readonly EndpointId[]
   readonly source: RecorderSource
 }
 
-export class LoadRun {
-  readonly #surroundings: () => LoadSurroundings
-  readonly #recorder: Recorder
+export class LoadRunner {
+  readonly #environment: () => LoadEnvironment
+  readonly #recorder: HistoryRecorder
   readonly #nextEpoch: () => number
-  #work: Promise<AtWork> | null = null
+  #active: Promise<ActiveLoad> | null = null
   #ending: Promise<LoadReport> | null = null
 
-  /** `nextEpoch`: a number that no load of this cluster had. */
-  constructor(surroundings: () => LoadSurroundings, recorder: Recorder, nextEpoch: () => number) {
-    this.#surroundings = surroundings
+  /** `nextEpoch` must return a number that no earlier load on this cluster has used. */
+  constructor(environment: () => LoadEnvironment, recorder: HistoryRecorder, nextEpoch: () => number) {
+    this.#environment = environment
     this.#recorder = recorder
     this.#nextEpoch = nextEpoch
   }
 
-  /** Also while it ends: its last operations are not in the history yet. */
+  /** Stays true while the load is stopping, because its last operations are not yet in the history. */
   get running(): boolean {
-    return this.#work !== null
+    return this.#active !== null
   }
 
-  /** Resolves when its clients are at work. One that is ending is waited for. */
+  /** Waits for a stopping load to end, and resolves once the new load's clients are running. */
   async start(plan: LoadPlan): Promise<void> {
     await this.#ending?.catch(() => {})
-    if (this.#work !== null) throw new Refusal('a load is running already; load stop ends it')
-    this.#work = this.#start(plan)
+    if (this.#active !== null) throw new Refusal('a load is running already; load stop ends it')
+    this.#active = this.#start(plan)
     try {
-      await this.#work
+      await this.#active
     } catch (error) {
-      this.#work = null
+      this.#active = null
       throw error
     }
   }
 
-  /** Tells each client which nodes it may ask now; null for all. */
+  /** Tells each load client which nodes it may contact; null means all. */
   async reach(reachOf: (client: EndpointId) => readonly EndpointId[] | null): Promise<void> {
-    const work = await this.#work
-    for (const client of work?.clients ?? []) work?.load.reach(client, reachOf(client))
+    const active = await this.#active
+    for (const client of active?.clients ?? []) active?.load.setReachable(client, reachOf(client))
   }
 
-  /** A live setting changed. */
+  /** Forwards a changed live setting to the load. */
   async set(name: string, value: string): Promise<void> {
-    const work = await this.#work
-    work?.load.set(name, value)
+    const active = await this.#active
+    active?.load.set(name, value)
   }
 
-  /** Resolves to what its clients did over its whole life, for everybody who asks while it ends. */
+  /** Stops the load and resolves to its totals. Concurrent callers get the same report. */
   async stop(): Promise<LoadReport> {
-    if (this.#work === null) throw new Refusal('no load is running')
-    this.#ending ??= this.#end(this.#work)
+    if (this.#active === null) throw new Refusal('no load is running')
+    this.#ending ??= this.#end(this.#active)
     return this.#ending
   }
 
-  async #end(work: Promise<AtWork>): Promise<LoadReport> {
+  async #end(active: Promise<ActiveLoad>): Promise<LoadReport> {
     try {
-      const { load, source } = await work
+      const { load, source } = await active
       return await load.stop().finally(() => source.close())
     } finally {
-      this.#work = null
+      this.#active = null
       this.#ending = null
     }
   }
 
-  async #start(plan: LoadPlan): Promise<AtWork> {
+  async #start(plan: LoadPlan): Promise<ActiveLoad> {
     const epoch = this.#nextEpoch()
     const source = this.#recorder.source(`load${epoch}`)
     const onReport = (report: LoadReport): void => source.push(report.events, report.upToNs)
     try {
-      return { load: await startLoad(plan, { ...this.#surroundings(), epoch, onReport }), clients: plan.clients, source }
+      return { load: await startLoad(plan, { ...this.#environment(), epoch, onReport }), clients: plan.clients, source }
     } catch (error) {
       source.close()
       throw error

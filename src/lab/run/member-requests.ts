@@ -1,64 +1,66 @@
-/** Asks the protocol to take a node in or to let it go, over the network, in the name of clients that do nothing else. */
+/** Sends membership changes (join, leave and so on) to the cluster over the network, using dedicated clients. */
 import type { EndpointId, OperationResult } from '../../machine/contract.ts'
 import type { Run } from './run.ts'
 
-export type MemberRequest = 'join' | 'leave' | 'remove' | 'promote' | 'transfer'
+export type MembershipOperation = 'join' | 'leave' | 'remove' | 'promote' | 'transfer'
 
 /**
- * Clients of their own, one a request: each does one thing at a time, and what waits for an answer here must keep neither a person's operation nor a
- * check's last reads from theirs, nor one leave another. Nobody can name them: `as=` takes c0 to c99.
+ * A client runs one operation at a time, so membership requests get their own pool and block neither user operations, final reads nor each
+ * other. Users cannot name these clients: `as=` takes c0 to c99.
  */
 const CLIENTS: readonly EndpointId[] = Array.from({ length: 20 }, (_, i) => `c${100 + i}`)
 
-export interface Asked {
+export interface MembershipRequest {
   readonly node: EndpointId
-  /** The node that is asked; the one that it is about if left out. */
+  /** The node to contact. Defaults to `node`. */
   readonly via?: EndpointId
   readonly seed?: EndpointId
-  /** What it is to be. */
+  /** The role in which the node joins. */
   readonly as?: 'learner'
   readonly timeoutMs: number
-  /** Once this is aborted nobody is asked any more: the node may be let in again, and must not leave a second time. */
+  /** Aborting stops the retries, so that a node that has rejoined is not made to leave again. */
   readonly until?: AbortSignal
 }
 
-export class MemberRequests {
+export class MembershipClient {
   readonly #run: Run
-  /** How many requests of each client have not ended. */
-  readonly #waiting = new Map<EndpointId, number>()
-  /** By node: what was answered when it came or went last. Whoever is asked about it next may not have heard of that yet. */
-  readonly #told = new Map<EndpointId, string>()
+  /** Number of pending requests per client. */
+  readonly #pendingCounts = new Map<EndpointId, number>()
+  /**
+   * The causal context of each node's last membership change. It goes with the next request, whose receiver may not know of that change
+   * yet.
+   */
+  readonly #lastContext = new Map<EndpointId, string>()
 
   constructor(run: Run) {
     this.#run = run
   }
 
-  /** No operation on data, so not in the history. */
-  async ask(f: MemberRequest, { node, via, seed, as, timeoutMs, until }: Asked): Promise<OperationResult> {
-    const known = this.#told.get(node)
-    const id = this.#idle()
-    this.#waiting.set(id, this.#waitingFor(id) + 1)
+  /** Membership requests are not data operations, so they are not recorded in the history. */
+  async send(f: MembershipOperation, { node, via, seed, as, timeoutMs, until }: MembershipRequest): Promise<OperationResult> {
+    const context = this.#lastContext.get(node)
+    const id = this.#leastBusyClient()
+    this.#pendingCounts.set(id, this.#pendingCountOf(id) + 1)
     try {
       const client = await this.#run.client(id)
-      const options = { ...(known !== undefined && { context: known }), ...(as !== undefined && { as }) }
+      const options = { ...(context !== undefined && { context }), ...(as !== undefined && { as }) }
       const extras = { ...(via !== undefined && { via }), ...(Object.keys(options).length > 0 && { options }) }
       const giveUp = (): void => client.giveUp()
       until?.addEventListener('abort', giveUp, { once: true })
       const result = await client.invoke({ f, key: node, value: seed ?? null, timeoutMs, ...extras }, { recorded: false })
       until?.removeEventListener('abort', giveUp)
-      if (result.context !== undefined) this.#told.set(node, result.context)
+      if (result.context !== undefined) this.#lastContext.set(node, result.context)
       return result
     } finally {
-      this.#waiting.set(id, this.#waitingFor(id) - 1)
+      this.#pendingCounts.set(id, this.#pendingCountOf(id) - 1)
     }
   }
 
-  #waitingFor(id: EndpointId): number {
-    return this.#waiting.get(id) ?? 0
+  #pendingCountOf(id: EndpointId): number {
+    return this.#pendingCounts.get(id) ?? 0
   }
 
-  /** The one with the fewest requests. */
-  #idle(): EndpointId {
-    return CLIENTS.reduce((best, id) => (this.#waitingFor(id) < this.#waitingFor(best) ? id : best))
+  #leastBusyClient(): EndpointId {
+    return CLIENTS.reduce((best, id) => (this.#pendingCountOf(id) < this.#pendingCountOf(best) ? id : best))
   }
 }

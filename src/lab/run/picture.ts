@@ -1,58 +1,56 @@
-/** The picture of a run: what its events have come to so far, and the samples that go into them. */
+/** Maintains the current scene of a run by reducing its events, and owns the sampler that feeds them. */
 import { nodeIds } from '../../machine/ids.ts'
-import { EventBook } from '../../stream/happenings.ts'
+import { StampedEventIndex } from '../../stream/happenings.ts'
 import { emptyScene, reduceScene, type Scene } from '../../stream/scene.ts'
 import type { RunOptions } from '../run-options.ts'
-import { Sampler } from '../samples/sampler.ts'
+import { RunSampler } from '../samples/sampler.ts'
 import type { EventStream } from './events.ts'
-import type { HostWatch } from './host-watch.ts'
+import type { HostMonitor } from './host-watch.ts'
 import type { Run } from './run.ts'
 
-export class Picture {
+export class SceneTracker {
   #scene: Scene
-  #sampler: Sampler | null = null
-  /** Events that have a name, for whoever asks which was before which. */
-  readonly book = new EventBook()
+  #sampler: RunSampler | null = null
+  /** The index of named events, for happened-before queries. */
+  readonly book = new StampedEventIndex()
 
-  /** Hears all that is said from now on, before anybody else does. */
+  /** Construct this before adding other listeners, so that they see an up-to-date scene. */
   constructor(events: EventStream, { mode, nodes }: Pick<RunOptions, 'mode' | 'nodes'>) {
     this.#scene = emptyScene(mode.name, nodeIds(nodes), mode.banner)
     events.listen((event) => {
       this.#scene = reduceScene(this.#scene, event)
-      this.book.hear(event)
+      this.book.add(event)
     })
   }
 
-  /** What whoever reads the events from the first has by now. */
   get scene(): Scene {
     return this.#scene
   }
 
-  /** The run is open: from now on it is looked at in turn. Answers how to stop. */
-  begin(run: Run, watch: HostWatch): () => void {
-    const sampler = new Sampler(run)
+  /** Starts periodic sampling once the run is open. Returns a function that stops it. */
+  startSampling(run: Run, watch: HostMonitor): () => void {
+    const sampler = new RunSampler(run)
     this.#sampler = sampler
-    watch.onReport((report) => sampler.count(report))
+    watch.onReport((report) => sampler.onShimReport(report))
     return () => sampler.close()
   }
 
-  /** A fault, or its undoing, has just come into force. */
-  look(): void {
-    this.#sampler?.look()
+  /** Samples immediately, after a fault was injected or undone. */
+  sampleNow(): void {
+    this.#sampler?.sampleNow()
   }
 
-  /** All messages that left until now were looked at. */
+  /** Resolves when all messages sent so far have been sampled. */
   async catchUp(): Promise<void> {
     await this.#sampler?.catchUp()
   }
 
-  /** A command named these keys. */
-  mention(keys: readonly string[]): void {
-    this.#sampler?.mention(keys)
+  noteMentionedKeys(keys: readonly string[]): void {
+    this.#sampler?.noteMentionedKeys(keys)
   }
 
-  /** A command reads or writes the value of this key. */
-  use(key: string): void {
-    this.#sampler?.use(key)
+  /** Called when a command reads or writes the value of `key`. */
+  noteAccessedKey(key: string): void {
+    this.#sampler?.noteAccessedKey(key)
   }
 }

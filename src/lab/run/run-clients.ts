@@ -1,63 +1,63 @@
-/** The clients of a run: each exists from first mention, and asks only its own side of a partition. */
+/** The clients of a run. Each is opened on first use, and contacts only the nodes on its side of a partition. */
 import { type ClientOptions, openClient } from '../../client/client.ts'
 import type { Client } from '../../client/types.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import type { NetworkPlan } from '../../net/plan.ts'
 import type { Shim } from '../../net/types.ts'
 
-export class RunClients {
-  readonly #options: () => Omit<ClientOptions, 'id' | 'life'>
+export class ClientPool {
+  readonly #options: () => Omit<ClientOptions, 'id' | 'incarnation'>
   readonly #plan: NetworkPlan
   readonly #shim: Shim
-  readonly #nextLife: () => number
+  readonly #nextIncarnation: () => number
   readonly #clients = new Map<EndpointId, Promise<Client>>()
 
-  /** `options` answers what a client is opened with now: nodes come and go. `nextLife`: a number that no client of this cluster had. */
-  constructor(options: () => Omit<ClientOptions, 'id' | 'life'>, plan: NetworkPlan, shim: Shim, nextLife: () => number) {
+  /** `options` is a function because membership changes. `nextIncarnation` must return a number that no client of this cluster has used. */
+  constructor(options: () => Omit<ClientOptions, 'id' | 'incarnation'>, plan: NetworkPlan, shim: Shim, nextIncarnation: () => number) {
     this.#options = options
     this.#plan = plan
     this.#shim = shim
-    this.#nextLife = nextLife
+    this.#nextIncarnation = nextIncarnation
   }
 
   get ids(): readonly EndpointId[] {
     return [...this.#clients.keys()]
   }
 
-  /** Rejects when the system gives no socket. */
+  /** Rejects if the client's socket cannot be opened. */
   get(id: EndpointId): Promise<Client> {
-    const known = this.#clients.get(id)
-    if (known !== undefined) return known
+    const existing = this.#clients.get(id)
+    if (existing !== undefined) return existing
     const opening = this.#open(id)
     this.#clients.set(id, opening)
     opening.catch(() => this.#clients.delete(id))
     return opening
   }
 
-  /** After a change of the plan. */
+  /** Updates each client's reachable nodes after the fault plan changed. */
   async reach(): Promise<void> {
-    for (const opening of this.#clients.values()) this.#tell(await opening)
+    for (const opening of this.#clients.values()) this.#updateReach(await opening)
   }
 
-  /** A live setting changed: those that are open hear of it, others are opened with it. */
+  /** Forwards a changed live setting to the open clients. Later clients get it from `options`. */
   async set(name: string, value: string): Promise<void> {
     for (const opening of this.#clients.values()) (await opening).set(name, value)
   }
 
   async close(): Promise<void> {
-    const ends = await Promise.allSettled(this.#clients.values())
-    await Promise.all(ends.map((end) => (end.status === 'fulfilled' ? end.value.close() : undefined)))
+    const results = await Promise.allSettled(this.#clients.values())
+    await Promise.all(results.map((result) => (result.status === 'fulfilled' ? result.value.close() : undefined)))
   }
 
   async #open(id: EndpointId): Promise<Client> {
     this.#plan.addEndpoint(id)
-    const client = await openClient({ ...this.#options(), id, life: this.#nextLife() })
+    const client = await openClient({ ...this.#options(), id, incarnation: this.#nextIncarnation() })
     await this.#shim.apply(this.#plan.takeUpdates())
-    this.#tell(client)
+    this.#updateReach(client)
     return client
   }
 
-  #tell(client: Client): void {
-    client.reach(this.#plan.reachFrom(client.id, this.#options().nodes))
+  #updateReach(client: Client): void {
+    client.setReachable(this.#plan.reachableFrom(client.id, this.#options().nodes))
   }
 }

@@ -1,16 +1,16 @@
-/** The cluster of a run: opened as the run's options say, and as probe and prediction see it. */
+/** Opens the cluster of a run, and adapts it for the health probe and the health prediction. */
 import { Cluster } from '../../cluster/cluster.ts'
-import type { HealthSubject } from '../../cluster/health-rules.ts'
+import type { MonitoredCluster } from '../../cluster/health-rules.ts'
 import type { ClusterOptions } from '../../cluster/types.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { PROBE } from '../../machine/ids.ts'
 import type { Mode, NodeView } from '../../modes/mode.ts'
 import { FIRST_CLIENT, type RunOptions } from '../run-options.ts'
 
-type Surroundings = Pick<ClusterOptions, 'runDir' | 'runId' | 'clock' | 'shim' | 'onEvent'>
+type ClusterEnvironment = Pick<ClusterOptions, 'runDir' | 'runId' | 'clock' | 'shim' | 'onEvent'>
 
-export function openCluster(options: RunOptions, surroundings: Surroundings): Promise<Cluster> {
-  const { mode, nodes, seed, settings, bug, bugNodes, sync, command, goesOnFrom } = options
+export function openCluster(options: RunOptions, environment: ClusterEnvironment): Promise<Cluster> {
+  const { mode, nodes, seed, settings, bug, bugNodes, sync, command, resumeFrom: goesOnFrom } = options
   return Cluster.open({
     ...(command === undefined ? {} : { command }),
     mode,
@@ -22,16 +22,16 @@ export function openCluster(options: RunOptions, surroundings: Surroundings): Pr
     sync,
     seed: String(seed),
     endpoints: [FIRST_CLIENT, PROBE],
-    ...surroundings,
+    ...environment,
   })
 }
 
-/** What probe and prediction see of the cluster: those that do not belong yet, or are leaving, serve nobody, and nobody asks them. */
-export function subjectOf(cluster: Cluster, mode: Mode, lostForGood: (id: EndpointId) => boolean): HealthSubject {
-  const isLeaving = ({ state, status }: NodeView): boolean => state === 'live' && (mode.departure?.(status) ?? null) !== null
+/** The cluster as the health monitor sees it. Nodes that have not joined yet or are leaving serve no requests, and are excluded. */
+export function healthSubjectOf(cluster: Cluster, mode: Mode, lostForGood: (id: EndpointId) => boolean): MonitoredCluster {
+  const isLeaving = ({ state, status }: NodeView): boolean => state === 'live' && (mode.leaveProgress?.(status) ?? null) !== null
   return {
     get ids() {
-      if (mode.departure === undefined && mode.membership === undefined) return cluster.ids
+      if (mode.leaveProgress === undefined && mode.membership === undefined) return cluster.ids
       const views = cluster.views()
       const members = mode.membership?.(views)?.members ?? cluster.ids
       const serving = views.filter((view) => members.includes(view.id) && !isLeaving(view))

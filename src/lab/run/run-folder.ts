@@ -1,15 +1,15 @@
-/** Where a run leaves its traces: `.splitbrain/runs/<time>-<seed>-<pid>`, the newest twenty kept, failed ones longest. */
+/** Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Twenty finished runs are kept, with priority for failed ones. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
-import { EnvironmentFailure, reasonOf } from '../../host/failure.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../host/failure.ts'
 import { makeFolder } from '../../host/make-folder.ts'
-import { markedProcess, processMark } from '../../host/process-identity.ts'
+import { ownerMark, ownerStateOf } from '../../host/process-identity.ts'
 import { latestRun } from '../../report/find-run.ts'
-import { quoted } from '../../to-type.ts'
+import { shellQuote } from '../../to-type.ts'
 
-const KEPT = 20
-/** A lab writes events all the time, twice a second at least. */
-const SILENT_MS = 3_600_000
+const MAX_KEPT_RUNS = 20
+/** A run from another host or container counts as ended if its event file is this old. A running lab writes at least twice a second. */
+const ABANDONED_AFTER_MS = 3_600_000
 
 export interface RunFolder {
   readonly path: string
@@ -18,7 +18,7 @@ export interface RunFolder {
   readonly nodes: string
 }
 
-let opened = 0
+let folderCount = 0
 
 /** Makes a fresh run folder under `base`. Throws EnvironmentFailure where it cannot be written. */
 export function makeRunFolder(base: string, seed: number, now: Date): RunFolder {
@@ -29,20 +29,20 @@ export function makeRunFolder(base: string, seed: number, now: Date): RunFolder 
     makeFolder(runs)
     path = newFolder(runs, `${stamp}-${seed}-${process.pid}`)
     makeFolder(join(path, 'nodes'))
-    writeFileSync(join(path, 'pid'), processMark())
+    writeFileSync(join(path, 'pid'), ownerMark())
   } catch (cause) {
     const advice = '--folder PATH keeps runs in another place (baseDir in a program)'
-    throw new EnvironmentFailure(`cannot write the run folder ${path}: ${reasonOf(cause)}; ${advice}`, cause)
+    throw new EnvironmentFailure(`cannot write the run folder ${path}: ${systemReasonOf(cause)}; ${advice}`, cause)
   }
-  pointLatest(runs, path)
+  updateLatestLink(runs, path)
   prune(runs)
   return { path, events: join(path, 'events.jsonl'), history: join(path, 'history.jsonl'), nodes: join(path, 'nodes') }
 }
 
-/** Nobody else's: containers that share a folder may have the same process number. */
+/** Creates the folder exclusively, because containers that share the directory may have the same pid. */
 function newFolder(runs: string, name: string): string {
   for (;;) {
-    const path = join(runs, `${name}.${++opened}`)
+    const path = join(runs, `${name}.${++folderCount}`)
     try {
       mkdirSync(path)
       return path
@@ -52,79 +52,82 @@ function newFolder(runs: string, name: string): string {
   }
 }
 
-/** It no longer counts as in use, so that pruning may take it. */
+/** Marks the folder as no longer in use, so that it may be pruned. */
 export function releaseRunFolder(path: string): void {
   rmSync(join(path, 'pid'), { force: true })
 }
 
-/** As if it had never been. */
+/** Deletes a run folder, and points `latest` at the newest remaining run. */
 export function removeRunFolder(path: string): void {
   rmSync(path, { recursive: true, force: true })
   const runs = dirname(path)
   const [newest] = readdirSync(runs).sort().reverse()
-  if (newest !== undefined) pointLatest(runs, join(runs, newest))
+  if (newest !== undefined) updateLatestLink(runs, join(runs, newest))
   else rmSync(join(dirname(runs), 'latest'), { force: true })
 }
 
-/** What `replay` and `report` take for this run: nothing while it is the last one here, its path where runs are kept elsewhere. */
-export function wordForRun(path: string, here = process.cwd()): string {
+/**
+ * Returns the argument that selects this run in `replay` and `report`: empty for the latest run, else its name, or its path if it is under
+ * another directory.
+ */
+export function runArgumentFor(path: string, cwd = process.cwd()): string {
   const base = baseOfRun(path)
   if (base === null) return basename(path)
-  if (relative(here, base) !== '') return quoted(path)
+  if (relative(cwd, base) !== '') return shellQuote(path)
   return basename(latestRun(base) ?? '') === basename(path) ? '' : basename(path)
 }
 
-/** What a command line needs to keep its runs under `base` too: nothing where that is here. */
-export function folderWords(base: string | null, here = process.cwd()): string {
-  return base === null || relative(here, base) === '' ? '' : ` --folder ${quoted(base)}`
+/** Returns the `--folder` flag that keeps runs under `base`; empty if `base` is the working directory. */
+export function folderFlagFor(base: string | null, cwd = process.cwd()): string {
+  return base === null || relative(cwd, base) === '' ? '' : ` --folder ${shellQuote(base)}`
 }
 
-/** Null for a folder that `makeRunFolder` did not make. */
+/** Returns the base directory of a run folder, or null if `makeRunFolder` did not create the path. */
 export function baseOfRun(path: string): string | null {
   const runs = dirname(path)
   return runs.endsWith(join('.splitbrain', 'runs')) ? dirname(dirname(runs)) : null
 }
 
-/** For people and scripts. Where there can be no link, as on exFAT, the newest run is the last one. */
-function pointLatest(runs: string, path: string): void {
+/** Updates the `latest` symlink. On file systems without symlinks, such as exFAT, readers fall back to the newest run. */
+function updateLatestLink(runs: string, path: string): void {
   const link = join(dirname(runs), 'latest')
   try {
     rmSync(link, { force: true })
     symlinkSync(relative(dirname(link), path), link)
   } catch {
-    // Also where two labs start at once: either of them is the last.
+    // This also fails if two labs start at once; either may then be the latest.
   }
 }
 
-/** A run that cannot be removed, as one of another user, stays; that is no reason for a new one not to begin. */
+/** Deletes old runs. A run that cannot be deleted is skipped, so that pruning never blocks a new run. */
 function prune(runs: string): void {
   const finished = readdirSync(runs)
-    .filter((name) => !runIsOpen(join(runs, name)))
+    .filter((name) => !isRunOpen(join(runs, name)))
     .sort()
     .reverse()
-  if (finished.length <= KEPT) return
-  const keepFirst = [...finished.filter((name) => failed(join(runs, name))), ...finished.filter((name) => !failed(join(runs, name)))]
-  for (const name of keepFirst.slice(KEPT)) {
+  if (finished.length <= MAX_KEPT_RUNS) return
+  const keepFirst = [...finished.filter((name) => hasFailed(join(runs, name))), ...finished.filter((name) => !hasFailed(join(runs, name)))]
+  for (const name of keepFirst.slice(MAX_KEPT_RUNS)) {
     try {
       rmSync(join(runs, name), { recursive: true, force: true })
     } catch {
-      // Not ours.
+      // The folder probably belongs to another user.
     }
   }
 }
 
-/** Its lab has not ended, as far as anybody here can tell. */
-export function runIsOpen(path: string): boolean {
+/** Whether the run's lab appears to be still running. */
+export function isRunOpen(path: string): boolean {
   try {
-    const marked = markedProcess(readFileSync(join(path, 'pid'), 'utf8'))
-    return marked === 'elsewhere' ? Date.now() - statSync(join(path, 'events.jsonl')).mtimeMs < SILENT_MS : marked === 'running'
+    const marked = ownerStateOf(readFileSync(join(path, 'pid'), 'utf8'))
+    return marked === 'elsewhere' ? Date.now() - statSync(join(path, 'events.jsonl')).mtimeMs < ABANDONED_AFTER_MS : marked === 'running'
   } catch {
     return false
   }
 }
 
-/** A run that left no result was no lab run, or did not get that far. */
-function failed(path: string): boolean {
+/** A run without result.json does not count as failed. */
+function hasFailed(path: string): boolean {
   try {
     const result: unknown = JSON.parse(readFileSync(join(path, 'result.json'), 'utf8'))
     return typeof result === 'object' && result !== null && 'status' in result && result.status === 'failed'

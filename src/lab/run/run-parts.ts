@@ -1,6 +1,6 @@
-/** The parts of a running cluster, opened one after the other: network, node processes, clients, the watch over health, load. */
+/** Opens the components of a run in order: shim, node processes, clients, health monitor and load generator. */
 import type { Cluster } from '../../cluster/cluster.ts'
-import { type HealthEvent, HealthWatch } from '../../cluster/health.ts'
+import { type HealthEvent, HealthMonitor } from '../../cluster/health.ts'
 import type { ClusterEvent } from '../../cluster/types.ts'
 import type { RunClock } from '../../history/clock.ts'
 import type { EndpointId } from '../../machine/contract.ts'
@@ -10,110 +10,110 @@ import { startShim } from '../../net/shim.ts'
 import type { Shim } from '../../net/types.ts'
 import { FIRST_CLIENT, type RunOptions } from '../run-options.ts'
 import { reportEveryMs } from '../samples/sampler.ts'
-import { ClientLives } from './client-lives.ts'
-import type { Closers } from './closers.ts'
+import { ClientIncarnations } from './client-lives.ts'
+import type { CleanupStack } from './closers.ts'
 import type { EventStream } from './events.ts'
 import type { HistoryLog } from './history-log.ts'
-import { HostWatch, nodeDrops } from './host-watch.ts'
-import { LoadRun } from './load-run.ts'
-import { RunClients } from './run-clients.ts'
-import { openCluster, subjectOf } from './run-cluster.ts'
+import { HostMonitor, nodeDrops } from './host-watch.ts'
+import { LoadRunner } from './load-run.ts'
+import { ClientPool } from './run-clients.ts'
+import { healthSubjectOf, openCluster } from './run-cluster.ts'
 import type { RunFolder } from './run-folder.ts'
 
-export interface RunParts {
+export interface RunComponents {
   readonly shim: Shim
-  readonly watch: HostWatch
+  readonly watch: HostMonitor
   readonly cluster: Cluster
-  readonly clients: RunClients
-  readonly health: HealthWatch
-  readonly load: LoadRun
+  readonly clients: ClientPool
+  readonly health: HealthMonitor
+  readonly load: LoadRunner
 }
 
-/** What of a run its parts are opened with. */
-export interface RunHouse {
+/** The state and callbacks of a run that its components need. */
+export interface RunContext {
   readonly options: RunOptions
   readonly folder: Pick<RunFolder, 'path'>
   readonly clock: RunClock
   readonly events: EventStream
   readonly history: HistoryLog
   readonly plan: NetworkPlan
-  /** Every envelope of this run wears it. */
+  /** The id carried in the envelope of every datagram of this run. */
   readonly runId: number
-  /** In force now. */
+  /** The current settings, including changes by `set`. */
   readonly settings: Settings
   onCluster(event: ClusterEvent): void
   onHealth(event: HealthEvent): void
-  /** Network, clients or load broke. */
+  /** Called when the shim, a client or the load generator fails. */
   onFailure(error: Error): void
 }
 
-/** Worse health than the faults allow is a finding after this long, or after what the mode asks for if that is more. */
-const FINDING_MS = 5_000
+/** Health that stays worse than predicted for this long is reported as a finding. A mode may ask for a longer delay. */
+const MIN_FINDING_DELAY_MS = 5_000
 
-/** Each part that is open is closed by `closers`, also when a later one rejects: as `Run.open`. */
-export async function openParts(house: RunHouse, closers: Closers): Promise<RunParts> {
-  const { options, events, history, plan, clock, folder, runId } = house
+/** Registers each component in `closers` as it opens, so that all are closed even if a later one fails. */
+export async function openRunComponents(context: RunContext, closers: CleanupStack): Promise<RunComponents> {
+  const { options, events, history, plan, clock, folder, runId } = context
   const { mode, nodes, seed } = options
   const shim = startShim({ seed: String(seed), startNs: clock.startNs })
   let open: Cluster | null = null
-  const watch = new HostWatch(shim, events, () => (open === null ? [] : nodeDrops(open, history.recorder.faults())), reportEveryMs(nodes))
+  const watch = new HostMonitor(shim, events, () => (open === null ? [] : nodeDrops(open, history.recorder.faults())), reportEveryMs(nodes))
   closers.push(
     () => shim.close(),
     () => watch.close(),
   )
-  shim.onFailure((error) => house.onFailure(error))
-  const onEvent = (event: ClusterEvent): void => house.onCluster(event)
+  shim.onFailure((error) => context.onFailure(error))
+  const onEvent = (event: ClusterEvent): void => context.onCluster(event)
   const cluster = await openCluster(options, { runDir: folder.path, runId, clock, shim, onEvent })
   open = cluster
   closers.push(() => cluster.close())
   for (const id of [...cluster.ids, ...cluster.helperIds]) plan.addEndpoint(id)
-  const surroundings = () => surroundingsOf(house, cluster)
-  const lives = new ClientLives(folder.path, options.goesOnFrom?.clientLives)
-  const recorded = () => ({ ...surroundings(), mode, bug: options.bug, recorder: history.recorder })
-  const clients = new RunClients(recorded, plan, shim, () => lives.next('clients'))
+  const endpointOptions = () => endpointOptionsOf(context, cluster)
+  const incarnations = new ClientIncarnations(folder.path, options.resumeFrom?.clientLives)
+  const clientOptions = () => ({ ...endpointOptions(), mode, bug: options.bug, recorder: history.recorder })
+  const clients = new ClientPool(clientOptions, plan, shim, () => incarnations.next('clients'))
   closers.push(() => clients.close())
   await clients.get(FIRST_CLIENT)
-  const health = await openHealth(house, cluster)
+  const health = await openHealth(context, cluster)
   closers.push(() => health.close())
-  const onFailure = (error: Error): void => house.onFailure(error)
-  const load = new LoadRun(
-    () => ({ ...surroundings(), mode: mode.name, onFailure }),
+  const onFailure = (error: Error): void => context.onFailure(error)
+  const load = new LoadRunner(
+    () => ({ ...endpointOptions(), mode: mode.name, onFailure }),
     history.recorder,
-    () => lives.next('loads'),
+    () => incarnations.next('loads'),
   )
   closers.push(() => (load.running ? load.stop() : undefined))
   return { shim, watch, cluster, clients, health, load }
 }
 
-function openHealth(house: RunHouse, cluster: Cluster): Promise<HealthWatch> {
-  const { mode, settings, patience } = house.options
-  return HealthWatch.open({
-    ...surroundingsOf(house, cluster),
-    // Asked anew for each prediction: `set` may have changed what must be reached.
+function openHealth(context: RunContext, cluster: Cluster): Promise<HealthMonitor> {
+  const { mode, settings, patience } = context.options
+  return HealthMonitor.open({
+    ...endpointOptionsOf(context, cluster),
+    // A getter, because `set` may change the quorum sizes that the prediction uses.
     get settings() {
-      return house.settings
+      return context.settings
     },
     mode,
-    cluster: subjectOf(cluster, mode, (id) => lostForGood(house.options, cluster, id)),
-    network: house.plan,
-    findingAfterMs: Math.max(FINDING_MS, mode.settlesMs?.(settings) ?? 0) * patience,
-    onEvent: (event) => house.onHealth(event),
+    cluster: healthSubjectOf(cluster, mode, (id) => isExcludedByDiskLoss(context.options, cluster, id)),
+    network: context.plan,
+    findingAfterMs: Math.max(MIN_FINDING_DELAY_MS, mode.settleTimeMs?.(settings) ?? 0) * patience,
+    onEvent: (event) => context.onHealth(event),
   })
 }
 
-/** Its disk is lost, and it does not count, or not again yet. */
-export function lostForGood(
+/** Whether the node lost its disk and does not count towards quorums, permanently or until it has caught up. */
+export function isExcludedByDiskLoss(
   { mode }: Pick<RunOptions, 'mode'>,
   cluster: Pick<Cluster, 'lostDisk' | 'views' | 'helperViews'>,
   id: EndpointId,
 ): boolean {
-  if (mode.refills === true || !cluster.lostDisk(id)) return false
-  const view = [...cluster.views(), ...cluster.helperViews()].find((one) => one.id === id)
-  return mode.remembers?.(view?.status ?? view?.lastStatus) !== true
+  if (mode.refillsAfterDiskLoss === true || !cluster.lostDisk(id)) return false
+  const view = [...cluster.views(), ...cluster.helperViews()].find((candidate) => candidate.id === id)
+  return mode.hasRecoveredFromDiskLoss?.(view?.status ?? view?.lastStatus) !== true
 }
 
-/** What every endpoint outside the nodes is opened with, as nodes and settings are now. */
-function surroundingsOf({ options, settings, runId, clock }: RunHouse, cluster: Cluster) {
+/** Returns the options shared by clients, probe and load, with the current nodes and settings. */
+function endpointOptionsOf({ options, settings, runId, clock }: RunContext, cluster: Cluster) {
   const connect = cluster.connect.bind(cluster)
   return { nodes: cluster.ids, settings, seed: String(options.seed), runId, clock, connect }
 }

@@ -1,48 +1,48 @@
 /**
- * One running cluster with all that belongs to it: network, clients, load, history, health, run folder. `reset` ends one and
- * opens the next; everything that remembers faults lives here, so a fresh run starts at nothing.
+ * The `Run` class: one running cluster with its network, clients, load, history, health monitor and run folder. All fault state lives here,
+ * so `reset` starts clean by opening a new run.
  */
 
 import { randomInt } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import type { Client, LoadPlan } from '../../client/types.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import type { HealthEvent, HealthWatch } from '../../cluster/health.ts'
+import type { HealthEvent, HealthMonitor } from '../../cluster/health.ts'
 import { INSPECT_TIMEOUT_MS } from '../../cluster/seen-cluster.ts'
 import type { ClusterEvent } from '../../cluster/types.ts'
 import { RunClock } from '../../history/clock.ts'
-import type { Request } from '../../history/types.ts'
+import type { OperationRequest } from '../../history/types.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../host/failure.ts'
 import type { EndpointId, OperationResult, ProcessQuery } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import { type Random, seeded } from '../../machine/random.ts'
-import { leadWordsOf } from '../../modes/lead-words.ts'
-import type { Mode, NodeView, Settings, Summary } from '../../modes/mode.ts'
+import { type Random, seededRandom } from '../../machine/random.ts'
+import { leaderLabelsOf } from '../../modes/lead-words.ts'
+import type { ClusterSummary, Mode, NodeView, Settings } from '../../modes/mode.ts'
 import { NetworkPlan } from '../../net/plan.ts'
 import type { Shim } from '../../net/types.ts'
-import type { ChaosRun } from '../execute/chaos-run.ts'
-import type { Checked } from '../judge/checked.ts'
+import type { ChaosRunner } from '../execute/chaos-run.ts'
+import type { TimedVerdict } from '../judge/checked.ts'
 import type { SettingChange } from '../language/ast.ts'
-import { memberCommands } from '../language/commands/members.ts'
-import { DataCopy, earlierHistory } from '../resume/data-copy.ts'
-import { goOn } from '../resume/go-on.ts'
+import { membershipCommands } from '../language/commands/members.ts'
+import { DataCopy, earlierHistoryPath } from '../resume/data-copy.ts'
+import { resumeRun } from '../resume/go-on.ts'
 import type { RunOptions } from '../run-options.ts'
-import { Closers } from './closers.ts'
+import { CleanupStack } from './closers.ts'
 import { EventStream } from './events.ts'
-import { faultsInForce } from './faults-in-force.ts'
+import { describeActiveFaults } from './faults-in-force.ts'
 import { HistoryLog } from './history-log.ts'
-import { Leaving } from './leaving.ts'
-import type { LoadRun } from './load-run.ts'
-import { MemberRequests } from './member-requests.ts'
-import { Picture } from './picture.ts'
+import { LeaveTracker } from './leaving.ts'
+import type { LoadRunner } from './load-run.ts'
+import { MembershipClient } from './member-requests.ts'
+import { SceneTracker } from './picture.ts'
 import { makeRunFolder, type RunFolder, releaseRunFolder, removeRunFolder } from './run-folder.ts'
-import { lostForGood, openParts, type RunHouse, type RunParts } from './run-parts.ts'
-import { busyWords, type ThreadStall, watchStalls } from './stall-watch.ts'
-import { startedFields, tellCluster, tellHealth } from './told.ts'
-import { Turns } from './turns.ts'
-import { UnaskedElections } from './unasked-elections.ts'
+import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-parts.ts'
+import { formatStall, type ThreadStall, watchStalls } from './stall-watch.ts'
+import { emitClusterEvent, emitHealthEvent, startedFields } from './told.ts'
+import { NodeLocks } from './turns.ts'
+import { ElectionExplainer } from './unasked-elections.ts'
 
-/** The lab wanted the processor and did not get it for so long: it is not its own work that takes it. Milliseconds. */
+/** A stall of the lab this long indicates CPU contention, not its own work, so the nodes' priority is lowered. */
 const LONG_STALL_MS = 200
 
 export class Run {
@@ -51,39 +51,39 @@ export class Run {
   readonly clock: RunClock
   readonly events: EventStream
   readonly history: HistoryLog
-  readonly picture: Picture
+  readonly picture: SceneTracker
   readonly plan = new NetworkPlan()
-  /** Decides which nodes `random(2)` and `follower` mean. */
+  /** The seeded random stream that resolves sets such as `random(2)` and `follower`. */
   readonly random: Random
-  /** The nodes of the last fault a person made. */
+  /** The nodes of the user's last fault command, for the set `last`. */
   last: readonly EndpointId[] = []
-  /** Nodes whose disks the lab itself damaged, and how: that they halt on it afterwards is no surprise. */
+  /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
-  /** By check. */
-  readonly checked = new Map<string, Checked>()
-  /** Set when its folder has the result of a lesson, which says more than a session could. */
+  /** The latest verdict of each check, by name. */
+  readonly checked = new Map<string, TimedVerdict>()
+  /** Set once a lesson has written its result, so that the session result does not overwrite it. */
   judged = false
-  chaos: ChaosRun | null = null
-  readonly turns = new Turns()
-  readonly members = new MemberRequests(this)
-  readonly leaving = new Leaving(this)
-  /** Amounts that chaos set on clocks and disks, and what it found there. */
-  readonly chaosBends = new Map<string, { readonly found: number; readonly laid: number }>()
-  /** How often chaos was started, so that each time draws its own faults. */
+  chaos: ChaosRunner | null = null
+  readonly turns = new NodeLocks()
+  readonly members = new MembershipClient(this)
+  readonly leaving = new LeaveTracker(this)
+  /** The clock skew or disk delay that chaos injected on each node, and the value that it replaced. */
+  readonly chaosOverrides = new Map<string, { readonly previous: number; readonly injected: number }>()
+  /** Number of `chaos start` commands so far. It is part of the seed, so each start draws different faults. */
   chaosStarts = 0
   /** Settings that `set` changed, newest last. */
   readonly changed: SettingChange[] = []
-  #parts: RunParts | null = null
-  /** Every envelope of this run wears it. Strangers on the same machine cannot guess it, so their datagrams do not count as ours. */
+  #components: RunComponents | null = null
+  /** A random id carried in every envelope, so that datagrams from other processes on the host are rejected. */
   readonly runId = randomInt(1, 0xffffffff)
   readonly #ending = new AbortController()
-  readonly #closers = new Closers()
+  readonly #closers = new CleanupStack()
   #failure: Error | null = null
   #closing: Promise<void> | null = null
 
-  /** Rejects when the machine refuses (EnvironmentFailure, ShimError) or a node does not start, and leaves nothing behind then. */
+  /** Rejects with EnvironmentFailure or ShimError, or if a node does not start, after closing everything that it opened. */
   static async open(options: RunOptions, startedAt?: bigint): Promise<Run> {
-    const { goesOnFrom, baseDir } = options
+    const { resumeFrom: goesOnFrom, baseDir } = options
     const data = goesOnFrom === undefined ? null : await DataCopy.of(goesOnFrom.folder, baseDir)
     const run = newRun(() => new Run(options, startedAt), data)
     try {
@@ -91,7 +91,7 @@ export class Run {
       await run.#open()
     } catch (error) {
       await run.close()
-      // Else the copy of a cluster that does not start would be the latest run.
+      // Remove the folder of a failed resume, which would otherwise become the latest run.
       if (goesOnFrom === undefined) throw error
       removeRunFolder(run.folder.path)
       throw error instanceof NodeDidNotStart ? new EnvironmentFailure(`${goesOnFrom.name} cannot go on: ${error.message}`, error) : error
@@ -102,15 +102,15 @@ export class Run {
   private constructor(options: RunOptions, startedAt?: bigint) {
     this.options = options
     this.clock = new RunClock(startedAt)
-    this.random = seeded(`${options.seed}/lab`)
+    this.random = seededRandom(`${options.seed}/lab`)
     this.folder = makeRunFolder(options.baseDir, options.seed, new Date())
     const nowNs = (): number => this.clock.nowNs()
     this.events = new EventStream(this.folder.events, nowNs)
-    this.picture = new Picture(this.events, options)
+    this.picture = new SceneTracker(this.events, options)
     const onFull = (why: string): void => this.events.emit('note', why)
-    const onUnwritable = (error: Error): void => this.#broke(error)
+    const onUnwritable = (error: Error): void => this.#fail(error)
     this.history = new HistoryLog(this.folder.history, { nowNs, onFull, onUnwritable, limit: options.historyEvents })
-    const stopStalls = watchStalls((stall) => this.#stalled(stall))
+    const stopStalls = watchStalls((stall) => this.#onStall(stall))
     this.#closers.push(
       () => options.holdFolder === true || releaseRunFolder(this.folder.path),
       () => this.events.close(),
@@ -125,22 +125,22 @@ export class Run {
   }
 
   get cluster(): Cluster {
-    return this.#opened.cluster
+    return this.#openComponents.cluster
   }
 
-  get health(): HealthWatch {
-    return this.#opened.health
+  get health(): HealthMonitor {
+    return this.#openComponents.health
   }
 
   get shim(): Shim {
-    return this.#opened.shim
+    return this.#openComponents.shim
   }
 
-  get load(): LoadRun {
-    return this.#opened.load
+  get load(): LoadRunner {
+    return this.#openComponents.load
   }
 
-  /** Set when the shim, the probe or the load broke: the lab cannot go on. */
+  /** Set when the shim, the probe or the load has failed and the lab cannot continue. */
   get failure(): Error | null {
     return this.#failure
   }
@@ -151,105 +151,105 @@ export class Run {
   }
 
   get clientIds(): readonly EndpointId[] {
-    return this.#parts?.clients.ids ?? []
+    return this.#components?.clients.ids ?? []
   }
 
   views(): readonly NodeView[] {
-    return this.#parts?.cluster.views() ?? []
+    return this.#components?.cluster.views() ?? []
   }
 
-  /** Its disk is lost, and it does not count, or not again yet. */
+  /** Whether the node lost its disk and does not count towards quorums, permanently or until it has caught up. */
   lostForGood(id: EndpointId): boolean {
-    return lostForGood(this.options, this.cluster, id)
+    return isExcludedByDiskLoss(this.options, this.cluster, id)
   }
 
-  /** The nodes, and what stands beside them. */
+  /** Returns the views of all nodes and helpers. */
   processViews(): readonly NodeView[] {
-    return [...this.views(), ...(this.#parts?.cluster.helperViews() ?? [])]
+    return [...this.views(), ...(this.#components?.cluster.helperViews() ?? [])]
   }
 
-  /** Those in force now: what `set` changed counts. */
+  /** The current settings, including changes by `set`. */
   get settings(): Settings {
     return { ...this.options.settings, ...Object.fromEntries(this.changed.map(({ name, value }) => [name, value])) }
   }
 
-  summary(): Summary {
+  summary(): ClusterSummary {
     return this.mode.summarize(this.views(), this.settings)
   }
 
-  /** What is broken now, a line each. */
+  /** Describes the active faults, one per line. */
   faults(): readonly string[] {
-    return faultsInForce(this.cluster, this.plan, (id) => this.lostForGood(id))
+    return describeActiveFaults(this.cluster, this.plan, (id) => this.lostForGood(id))
   }
 
-  /** Asks every live node now, and what stands beside them, so that facts are not a status interval old. A node that does not answer keeps its last status. */
+  /** Fetches a fresh status from every live node and helper. A process that does not answer keeps its last status. */
   async refresh(): Promise<void> {
     const live = this.processViews().filter((view) => view.state === 'live')
     await Promise.all(live.map((view) => this.cluster.refresh(view.id)))
   }
 
-  /** The machine's answer; null from a node that is not live, or is silent for longer than the lab's patience allows. */
+  /** Queries a node's state machine. Resolves to null if the node is not live or the query times out. */
   inspect(id: EndpointId, query: ProcessQuery): Promise<unknown> {
     return this.cluster.inspect(id, query, INSPECT_TIMEOUT_MS * this.options.patience)
   }
 
-  /** The client of this name; it exists from first mention. */
+  /** Returns the client with this id, and opens it on first use. */
   client(id: EndpointId): Promise<Client> {
-    return this.#opened.clients.get(id)
+    return this.#openComponents.clients.get(id)
   }
 
-  /** One operation of a client, in its turn, recorded. `until`: once this is aborted nobody waits for it. */
-  async operate(id: EndpointId, request: Request, until?: AbortSignal): Promise<OperationResult> {
+  /** Invokes and records one operation, after the client's earlier ones. Aborting `until` abandons it. */
+  async operate(id: EndpointId, request: OperationRequest, until?: AbortSignal): Promise<OperationResult> {
     const isInternal = this.mode.isInternalKey?.(request.key, this.settings) === true
     return (await this.client(id)).invoke(isInternal ? { ...request, about: 'cluster' } : request, until === undefined ? {} : { until })
   }
 
-  /** Brings the shim to the plan, all links in one turn, and tells clients their side. */
+  /** Applies the fault plan to the shim atomically, records the fault, and updates the nodes that each client may contact. */
   async applyNetwork(text: string): Promise<void> {
     const atNs = await this.shim.apply(this.plan.takeUpdates())
     this.history.recorder.fault(text, atNs)
-    await this.#opened.clients.reach()
-    await this.load.reach((id) => this.plan.reachFrom(id, this.cluster.ids))
-    this.health.changed()
-    this.picture.look()
+    await this.#openComponents.clients.reach()
+    await this.load.reach((id) => this.plan.reachableFrom(id, this.cluster.ids))
+    this.health.onFaultsChanged()
+    this.picture.sampleNow()
   }
 
-  /** A live setting changes everywhere: nodes, helpers, clients and load. */
+  /** Changes a live setting on all nodes, helpers and clients, and on the load. */
   async set(name: string, value: string): Promise<void> {
     this.cluster.set(name, value)
     this.changed.push({ name, value })
-    await this.#opened.clients.set(name, value)
+    await this.#openComponents.clients.set(name, value)
     await this.load.set(name, value)
   }
 
-  /** A fault or its undoing that happened otherwise than through the network. */
-  faulted(text: string): void {
+  /** Records that a process, clock or disk fault was injected or undone. */
+  recordFault(text: string): void {
     this.history.recorder.fault(text)
-    this.#parts?.health.changed()
-    this.picture.look()
+    this.#components?.health.onFaultsChanged()
+    this.picture.sampleNow()
   }
 
-  /** Now rather than within a second: what the machine lost, and how long the shim stood still, is told as events. */
-  async lookAtHost(): Promise<void> {
-    await this.#parts?.watch.look()
+  /** Polls for kernel drops and shim stalls immediately, instead of at the next interval. */
+  async pollHost(): Promise<void> {
+    await this.#components?.watch.poll()
   }
 
-  /** Datagrams that passed between nodes so far. */
+  /** Returns the number of datagrams delivered between nodes so far. */
   async passedMessages(): Promise<number> {
     const { links } = await this.shim.report()
     const between = Object.entries(links).filter(([name]) => name.split('>').every(isNode))
     return between.reduce((sum, [, link]) => sum + link.passed, 0)
   }
 
-  /** Looks at what an earlier run left, where there was one. Before it has ended no operation may begin. */
-  async goOn(): Promise<void> {
-    const { goesOnFrom } = this.options
+  /** Reads the data of the resumed run, if there is one. No operation may start before this resolves. */
+  async resume(): Promise<void> {
+    const { resumeFrom: goesOnFrom } = this.options
     if (goesOnFrom === undefined) return
-    this.#closers.push(() => rmSync(earlierHistory(this.folder.path), { force: true }))
+    this.#closers.push(() => rmSync(earlierHistoryPath(this.folder.path), { force: true }))
     try {
-      await goOn(this, goesOnFrom)
+      await resumeRun(this, goesOnFrom)
     } catch (error) {
-      this.#broke(error instanceof Error ? error : new Error(String(error)))
+      this.#fail(error instanceof Error ? error : new Error(String(error)))
     }
   }
 
@@ -257,7 +257,7 @@ export class Run {
     await this.load.start(plan)
     for (const id of plan.clients) this.plan.addEndpoint(id)
     await this.shim.apply(this.plan.takeUpdates())
-    await this.load.reach((id) => this.plan.reachFrom(id, this.cluster.ids))
+    await this.load.reach((id) => this.plan.reachableFrom(id, this.cluster.ids))
   }
 
   close(): Promise<void> {
@@ -266,28 +266,28 @@ export class Run {
   }
 
   async #open(): Promise<void> {
-    const parts = await openParts(this.#house(), this.#closers)
-    this.#parts = parts
-    this.events.emit('started', undefined, startedFields(this.options, parts.cluster, parts.health))
-    this.#closers.push(this.picture.begin(this, parts.watch))
+    const components = await openRunComponents(this.#context(), this.#closers)
+    this.#components = components
+    this.events.emit('started', undefined, startedFields(this.options, components.cluster, components.health))
+    this.#closers.push(this.picture.startSampling(this, components.watch))
   }
 
   #explainElections(): () => void {
-    const unasked = new UnaskedElections({
-      elected: leadWordsOf(this.mode).event,
-      leastMs: () => this.mode.silenceMs?.(this.settings) ?? Number.POSITIVE_INFINITY,
-      broken: () => this.#parts === null || this.faults().length > 0,
-      changesRoles: (word) => [...memberCommands, ...(this.mode.clusterCommands ?? [])].some(({ name }) => name === word),
-      changedNs: () => this.history.recorder.faults().at(-1)?.time ?? Number.NEGATIVE_INFINITY,
-      // Not before everybody has heard of what it explains.
-      tell: (text) => queueMicrotask(() => this.events.emit('stall', text)),
+    const explainer = new ElectionExplainer({
+      elected: leaderLabelsOf(this.mode).event,
+      minStallMs: () => this.mode.failureTimeoutMs?.(this.settings) ?? Number.POSITIVE_INFINITY,
+      hasActiveFault: () => this.#components === null || this.faults().length > 0,
+      changesRoles: (word) => [...membershipCommands, ...(this.mode.clusterCommands ?? [])].some(({ name }) => name === word),
+      lastFaultChangeNs: () => this.history.recorder.faults().at(-1)?.time ?? Number.NEGATIVE_INFINITY,
+      // Defer the note until all listeners have received the event that it explains.
+      report: (text) => queueMicrotask(() => this.events.emit('stall', text)),
     })
-    return this.events.listen((event) => unasked.hear(event))
+    return this.events.listen((event) => explainer.onEvent(event))
   }
 
-  #house(): RunHouse {
+  #context(): RunContext {
     const { options, folder, clock, events, history, plan, runId } = this
-    const inForce = (): Settings => this.settings
+    const currentSettings = (): Settings => this.settings
     return {
       options,
       folder,
@@ -297,45 +297,45 @@ export class Run {
       plan,
       runId,
       get settings() {
-        return inForce()
+        return currentSettings()
       },
-      onCluster: (event) => this.#hear(event),
-      onHealth: (event) => this.#hearHealth(event),
-      onFailure: (error) => this.#broke(error),
+      onCluster: (event) => this.#onClusterEvent(event),
+      onHealth: (event) => this.#onHealthEvent(event),
+      onFailure: (error) => this.#fail(error),
     }
   }
 
-  get #opened(): RunParts {
-    if (this.#parts === null) throw new Error('the run is not open yet')
-    return this.#parts
+  get #openComponents(): RunComponents {
+    if (this.#components === null) throw new Error('the run is not open yet')
+    return this.#components
   }
 
-  #hear(event: ClusterEvent): void {
-    tellCluster(this.events, this.mode, event)
-    if (event.type === 'stall') this.#parts?.health.stalled(event.ms)
+  #onClusterEvent(event: ClusterEvent): void {
+    emitClusterEvent(this.events, this.mode, event)
+    if (event.type === 'stall') this.#components?.health.onNodeStall(event.ms)
     if (event.type !== 'exit') return
-    if (this.#parts === null && this.options.goesOnFrom !== undefined) this.damaged.set(event.node, 'an earlier run left its disk so')
-    this.faulted(`${event.node} ${event.reason}`)
+    if (this.#components === null && this.options.resumeFrom !== undefined) this.damaged.set(event.node, 'an earlier run left its disk so')
+    this.recordFault(`${event.node} ${event.reason}`)
   }
 
-  #hearHealth(event: HealthEvent): void {
-    if (event.type === 'probe-failed') this.#broke(new Error(event.why))
-    else tellHealth(this.events, event)
+  #onHealthEvent(event: HealthEvent): void {
+    if (event.type === 'probe-failed') this.#fail(new Error(event.why))
+    else emitHealthEvent(this.events, event)
   }
 
-  #broke(error: Error): void {
+  #fail(error: Error): void {
     this.#failure ??= error
     this.events.emit('failure', `the lab broke: ${error.message}`, { failed: true })
   }
 
-  #stalled({ ms, stopped }: ThreadStall): void {
+  #onStall({ ms, stopped }: ThreadStall): void {
     if (stopped) {
       const text = `the lab was stopped for ${(ms / 1000).toFixed(1)} s: its servers ran on, but no message between them arrived`
       this.events.emit('stall', text, { where: 'lab', ms, stopped })
       return
     }
-    this.events.emit('stall', busyWords(ms, 'the lab'), { where: 'lab', ms })
-    if (ms >= LONG_STALL_MS) this.#parts?.cluster.giveWay()
+    this.events.emit('stall', formatStall(ms, 'the lab'), { where: 'lab', ms })
+    if (ms >= LONG_STALL_MS) this.#components?.cluster.lowerNodePriority()
   }
 
   async #close(): Promise<void> {
@@ -345,7 +345,7 @@ export class Run {
   }
 }
 
-/** A copy that no run takes is thrown away. */
+/** Discards the data copy if the run cannot be constructed. */
 function newRun(make: () => Run, data: DataCopy | null): Run {
   try {
     return make()

@@ -1,25 +1,28 @@
-/** A late timer means that the machine, not the store, was slow; or that this process was stopped, as by ctrl-Z. */
+/**
+ * Detects event-loop stalls from late timers. A stall means that the host was busy or the process was suspended (ctrl-Z), not that the
+ * store was slow.
+ */
 import { performance } from 'node:perf_hooks'
 
-const EVERY_MS = 25
+const TICK_MS = 25
 const STALL_MS = 50
 
 export interface ThreadStall {
   readonly ms: number
-  /** A signal had stopped the process. */
+  /** Whether a signal had suspended the process. */
   readonly stopped: boolean
 }
 
-/** When a signal last let this process go on. One listener for all labs of a process: Node warns of more than ten. */
+/** Time of the last SIGCONT. All labs in a process share one listener, because Node warns about more than ten. */
 let continuedMs = Number.NEGATIVE_INFINITY
 let listening = false
 
-/** Whether this process was stopped by a signal and went on within the last `ms`. */
-export function wentOnWithin(ms: number): boolean {
+/** Whether this process received SIGCONT within the last `ms`. */
+export function wasContinuedWithin(ms: number): boolean {
   return performance.now() - continuedMs <= ms
 }
 
-/** Tells of each stall of this thread once it is over. Answers how to stop. */
+/** Reports each stall of this thread after it ends. Returns a function that stops watching. */
 export function watchStalls(onStall: (stall: ThreadStall) => void): () => void {
   if (!listening) {
     listening = true
@@ -27,22 +30,21 @@ export function watchStalls(onStall: (stall: ThreadStall) => void): () => void {
       continuedMs = performance.now()
     })
   }
-  let expectedMs = performance.now() + EVERY_MS
+  let expectedMs = performance.now() + TICK_MS
   let immediate: NodeJS.Immediate | undefined
   const timer = setInterval(() => {
     const nowMs = performance.now()
     const ms = nowMs - expectedMs
-    expectedMs = nowMs + EVERY_MS
-    // The signal is heard later in the same turn of the loop than the timer.
-    if (ms > STALL_MS) immediate = setImmediate(() => onStall({ ms, stopped: wentOnWithin(performance.now() - nowMs + STALL_MS) }))
-  }, EVERY_MS)
+    expectedMs = nowMs + TICK_MS
+    // Defer the report: SIGCONT is delivered after timers in the same turn of the event loop.
+    if (ms > STALL_MS) immediate = setImmediate(() => onStall({ ms, stopped: wasContinuedWithin(performance.now() - nowMs + STALL_MS) }))
+  }, TICK_MS)
   return () => {
     clearInterval(timer)
     clearImmediate(immediate)
   }
 }
 
-/** `who` could do nothing meanwhile. */
-export function busyWords(ms: number, who: string): string {
-  return `your computer was busy for ${Math.round(ms)} ms: ${who} waited`
+export function formatStall(ms: number, component: string): string {
+  return `your computer was busy for ${Math.round(ms)} ms: ${component} waited`
 }

@@ -1,15 +1,18 @@
-/** What outlives a run lives here: the prompt's history, and how far the lessons are. */
+/** Locates the per-user state folder, which holds the prompt history and lesson progress. */
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 
-/** `$XDG_STATE_HOME/splitbrain`, or `~/.local/state/splitbrain`; a relative XDG_STATE_HOME is to be ignored (XDG base directories). */
+/**
+ * Returns `$XDG_STATE_HOME/splitbrain`, or `~/.local/state/splitbrain`. A relative XDG_STATE_HOME is ignored, as the XDG specification
+ * requires.
+ */
 export function stateFolder(env: Readonly<Record<string, string | undefined>>): string {
-  const named = env.XDG_STATE_HOME ?? ''
-  return join(isAbsolute(named) ? named : join(home(), '.local', 'state'), 'splitbrain')
+  const configured = env.XDG_STATE_HOME ?? ''
+  return join(isAbsolute(configured) ? configured : join(homeOrRoot(), '.local', 'state'), 'splitbrain')
 }
 
-/** As a login does it for a user who has none. What cannot be written there is not kept; a lab opens all the same. */
-function home(): string {
+/** Falls back to `/` for a user without a home directory, as login does. A lab still opens if its state cannot be saved. */
+function homeOrRoot(): string {
   try {
     return homedir()
   } catch {

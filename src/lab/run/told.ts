@@ -1,29 +1,29 @@
-/** What cluster and health watch say, as events of the one stream. */
+/** Translates samples, cluster events and health events into events of the run's stream. */
 import type { Cluster } from '../../cluster/cluster.ts'
-import type { HealthEvent, HealthWatch } from '../../cluster/health.ts'
+import type { HealthEvent, HealthMonitor } from '../../cluster/health.ts'
 import type { ClusterEvent } from '../../cluster/types.ts'
 import type { EndpointId, MachineEvent } from '../../machine/contract.ts'
 import type { InvariantRow } from '../../modes/face.ts'
-import type { ShownWords } from '../../modes/lead-words.ts'
+import type { DisplayLabels } from '../../modes/lead-words.ts'
 import type { Mode } from '../../modes/mode.ts'
-import type { Sample } from '../../stream/events.ts'
+import type { SampleEvent } from '../../stream/events.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { EventStream } from './events.ts'
-import { busyWords } from './stall-watch.ts'
+import { formatStall } from './stall-watch.ts'
 
-export function tellSample(events: EventStream, { type, ...fields }: Sample): void {
+export function emitSample(events: EventStream, { type, ...fields }: SampleEvent): void {
   events.emit(type, undefined, fields)
 }
 
-/** No failure of a script or a lab: those ask for a verdict of the whole, and may want this one. */
-export function tellBroken(events: EventStream, { name, why }: InvariantRow): void {
+/** A violated live invariant does not fail a script or lab: those request their own verdict, and may expect the violation. */
+export function emitViolation(events: EventStream, { name, why }: InvariantRow): void {
   events.emit('broken', `BROKEN ${name}: ${why}`)
 }
 
-export function tellCluster(events: EventStream, mode: Mode, event: ClusterEvent): void {
+export function emitClusterEvent(events: EventStream, mode: Mode, event: ClusterEvent): void {
   switch (event.type) {
     case 'node':
-      events.emit('node', mode.describe(event.node, event.event) ?? hostWords(event.node, event.event), {
+      events.emit('node', mode.describeEvent(event.node, event.event) ?? describeRuntimeEvent(event.node, event.event), {
         node: event.node,
         event: event.event,
       })
@@ -32,7 +32,7 @@ export function tellCluster(events: EventStream, mode: Mode, event: ClusterEvent
       events.emit('exit', `${event.node} ${event.reason}: ${event.why}`, { node: event.node, reason: event.reason })
       return
     case 'stall':
-      events.emit('stall', busyWords(event.ms, event.node), { where: event.node, ms: event.ms })
+      events.emit('stall', formatStall(event.ms, event.node), { where: event.node, ms: event.ms })
       return
     case 'watchdog':
       events.emit('note', event.why)
@@ -40,27 +40,27 @@ export function tellCluster(events: EventStream, mode: Mode, event: ClusterEvent
   }
 }
 
-/** What the picture begins with. */
-export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'start'>, { observed }: Pick<HealthWatch, 'observed'>) {
+/** Returns the fields of the `started` event, which initializes the scene. */
+export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'start'>, { observed }: Pick<HealthMonitor, 'observed'>) {
   const { mode, nodes, seed, settings, bug, bugNodes, sync } = options
   const { boundMs, readyMs } = start
-  const { banner, led } = mode
-  const tolerates = mode.tolerates?.(nodes) ?? null
-  const begun = { nodes, seed, settings, bug, bugNodes, sync, boundMs, readyMs, tolerates, observed }
-  return { mode: mode.name, ...begun, ...(banner === undefined ? {} : { banner }), ...(led === undefined ? {} : { led: shownWords(led) }) }
+  const { banner, leaderLabels: led } = mode
+  const tolerates = mode.faultTolerance?.(nodes) ?? null
+  const fields = { nodes, seed, settings, bug, bugNodes, sync, boundMs, readyMs, tolerates, observed }
+  return { mode: mode.name, ...fields, ...(banner === undefined ? {} : { banner }), ...(led === undefined ? {} : { led: roleLabels(led) }) }
 }
 
-function shownWords({ lead, term }: ShownWords): ShownWords {
+function roleLabels({ lead, term }: DisplayLabels): DisplayLabels {
   return { lead, term }
 }
 
-/** What every node says, whatever its mode. */
-function hostWords(node: EndpointId, event: MachineEvent): string | undefined {
+/** Describes events that the node runtime emits in every mode. */
+function describeRuntimeEvent(node: EndpointId, event: MachineEvent): string | undefined {
   if (event.type !== 'torn-tail') return undefined
   return `${node} cut a torn tail of ${event.bytes} bytes off its ${event.stream}: never synced`
 }
 
-export function tellHealth(events: EventStream, event: Exclude<HealthEvent, { type: 'probe-failed' }>): void {
+export function emitHealthEvent(events: EventStream, event: Exclude<HealthEvent, { type: 'probe-failed' }>): void {
   switch (event.type) {
     case 'health':
       events.emit('health', `${event.which === 'predicted' ? 'predicted ' : ''}${event.state}: ${event.why}`, { ...event })

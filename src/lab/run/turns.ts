@@ -1,15 +1,15 @@
-/** Commands that change a node's process take turns at that node; those at different nodes do not wait for each other. */
+/** Per-node FIFO locks that serialize process commands on the same node. Commands on different nodes run concurrently. */
 import type { EndpointId } from '../../machine/contract.ts'
 
-export class Turns {
+export class NodeLocks {
   readonly #last = new Map<EndpointId, Promise<unknown>>()
 
-  /** Runs the work when everything asked before it of any of these nodes has ended, however it ended. */
-  take<T>(ids: readonly EndpointId[], work: () => Promise<T>): Promise<T> {
-    const before = ids.map((id) => this.#last.get(id))
-    const mine = Promise.allSettled(before).then(work)
-    const ended = mine.catch(() => undefined)
+  /** Runs `work` after all earlier work on any of these nodes has settled. */
+  runExclusive<T>(ids: readonly EndpointId[], work: () => Promise<T>): Promise<T> {
+    const predecessors = ids.map((id) => this.#last.get(id))
+    const result = Promise.allSettled(predecessors).then(work)
+    const ended = result.catch(() => undefined)
     for (const id of ids) this.#last.set(id, ended)
-    return mine
+    return result
   }
 }

@@ -1,71 +1,75 @@
-/** An election although nobody broke anything looks like a broken tool. Where the machine stood still just then, that is said beside it. */
+/** Explains elections that happen without any fault. They look like a bug, so a host stall at the same time is reported as the cause. */
 import type { LabEvent } from '../../history/types.ts'
-import { commandWord } from '../language/which-command.ts'
+import { commandNameOfLine } from '../language/which-command.ts'
 import { typeOfNodeEvent } from '../session.ts'
 
-/** Between a stall and its election, whichever is told first: a stall is told when it is over, the shim's up to a second later. */
-const NEAR_NS = 1.5e9
-/** What was broken or mended explains elections for so long, and so does what was said here. */
+/**
+ * Maximum time between a stall and the election that it explains, in either order. Stalls are reported when they end, the shim's up to a
+ * second later.
+ */
+const CORRELATION_WINDOW_NS = 1.5e9
+/** A fault change, or an earlier explanation, accounts for all elections within this time. */
 const EXPLAINED_NS = 5e9
 
-export interface Circumstances {
-  /** The event by which a node says that it leads (`LeadWords.event`). */
+export interface ElectionExplainerContext {
+  /** The event type with which a node announces that it became leader. */
   readonly elected: string
-  /** A stall as long as this can cause an election. */
-  leastMs(): number
-  /** Whether something is broken now: then that is the reason. */
-  broken(): boolean
+  /** The shortest stall that can cause an election. */
+  minStallMs(): number
+  hasActiveFault(): boolean
   /**
-   * When something was last broken or mended. The events tell of it only once the command has ended, and `recover` ends when all is healthy:
-   * after the elections that it caused.
+   * The time of the last fault change. Events cannot supply it: they are emitted when the command ends, and `recover` ends after the
+   * elections that it caused.
    */
-  changedNs(): number
-  /** A command by which people change who is what, as `transfer`. */
+  lastFaultChangeNs(): number
+  /** Whether the command changes roles on purpose, as `transfer` does. */
   changesRoles(word: string): boolean
-  tell(text: string): void
+  report(text: string): void
 }
 
-export class UnaskedElections {
-  readonly #now: Circumstances
-  /** The first leader has to be elected, however fast the machine. */
+export class ElectionExplainer {
+  readonly #context: ElectionExplainerContext
+  /** Starts at infinity, because the initial election needs no explanation. */
   #explainedNs = Number.POSITIVE_INFINITY
   #electionNs = Number.NEGATIVE_INFINITY
-  /** Nodes of this mode say when an election begins. Where they do not, it is known by its end. */
-  #tellBegin = false
+  /** Whether this mode's nodes report the start of an election. Otherwise an election is detected by its end. */
+  #reportsElectionStart = false
   #stall = { atNs: Number.NEGATIVE_INFINITY, ms: 0, stopped: false }
 
-  constructor(circumstances: Circumstances) {
-    this.#now = circumstances
+  constructor(context: ElectionExplainerContext) {
+    this.#context = context
   }
 
-  hear(event: LabEvent): void {
+  onEvent(event: LabEvent): void {
     const { type, time, ms, text } = event
     if (type === 'fault' || type === 'undone') this.#explainedNs = time
-    else if (type === 'command' && text !== undefined && this.#now.changesRoles(commandWord(text))) this.#explainedNs = time
-    else if (type === 'stall' && typeof ms === 'number') this.#stalled(time, ms, event.stopped === true)
-    else if (type === 'node') this.#said(time, typeOfNodeEvent(event))
+    else if (type === 'command' && text !== undefined && this.#context.changesRoles(commandNameOfLine(text))) this.#explainedNs = time
+    else if (type === 'stall' && typeof ms === 'number') this.#onStall(time, ms, event.stopped === true)
+    else if (type === 'node') this.#onNodeEvent(time, typeOfNodeEvent(event))
   }
 
-  #said(atNs: number, what: string | null): void {
-    if (what === this.#now.elected && this.#explainedNs === Number.POSITIVE_INFINITY) this.#explainedNs = atNs
-    if (what === 'election-started') this.#tellBegin = true
-    else if (what !== this.#now.elected || this.#tellBegin) return
+  #onNodeEvent(atNs: number, eventType: string | null): void {
+    if (eventType === this.#context.elected && this.#explainedNs === Number.POSITIVE_INFINITY) this.#explainedNs = atNs
+    if (eventType === 'election-started') this.#reportsElectionStart = true
+    else if (eventType !== this.#context.elected || this.#reportsElectionStart) return
     this.#electionNs = atNs
-    this.#judge(atNs)
+    this.#explainIfCorrelated(atNs)
   }
 
-  /** All that stood still at once tell of it one by one: the longest counts. */
-  #stalled(atNs: number, ms: number, stopped: boolean): void {
-    if (ms < this.#now.leastMs()) return
-    if (atNs - this.#stall.atNs > NEAR_NS || ms > this.#stall.ms) this.#stall = { atNs, ms, stopped }
-    this.#judge(atNs)
+  /** Several processes report the same host stall separately; keep the longest. */
+  #onStall(atNs: number, ms: number, stopped: boolean): void {
+    if (ms < this.#context.minStallMs()) return
+    if (atNs - this.#stall.atNs > CORRELATION_WINDOW_NS || ms > this.#stall.ms) this.#stall = { atNs, ms, stopped }
+    this.#explainIfCorrelated(atNs)
   }
 
-  #judge(nowNs: number): void {
-    if (Math.abs(this.#electionNs - this.#stall.atNs) > NEAR_NS || this.#electionNs - this.#explainedNs < EXPLAINED_NS) return
-    if (this.#now.broken() || this.#electionNs - this.#now.changedNs() < EXPLAINED_NS) return
+  #explainIfCorrelated(nowNs: number): void {
+    if (Math.abs(this.#electionNs - this.#stall.atNs) > CORRELATION_WINDOW_NS || this.#electionNs - this.#explainedNs < EXPLAINED_NS) return
+    if (this.#context.hasActiveFault() || this.#electionNs - this.#context.lastFaultChangeNs() < EXPLAINED_NS) return
     this.#explainedNs = nowNs
     const { ms, stopped } = this.#stall
-    this.#now.tell(`an election without a fault: ${stopped ? 'the lab was stopped' : 'your computer was busy'} for ${Math.round(ms)} ms`)
+    this.#context.report(
+      `an election without a fault: ${stopped ? 'the lab was stopped' : 'your computer was busy'} for ${Math.round(ms)} ms`,
+    )
   }
 }

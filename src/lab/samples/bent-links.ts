@@ -1,64 +1,64 @@
-/** The links that are not as they were made, in words. */
+/** Samples the blocked and impaired links, each with a text label. */
 import type { NetworkPlan } from '../../net/plan.ts'
 import type { LinkRules } from '../../net/types.ts'
-import type { BentLink, Sample } from '../../stream/events.ts'
-import { tidy } from './tidy.ts'
+import type { ImpairedLink, SampleEvent } from '../../stream/events.ts'
+import { formatShortDecimal } from './tidy.ts'
 
-/** Between a hundred nodes there are 9,900, and some of clients beside them: who stands together is drawn from all that are cut. */
-const MOST_LINKS = 12_000
+/** A hundred nodes have 9,900 links, plus those of clients. The views need every blocked link to draw the partition groups. */
+const MAX_LINKS = 12_000
 
-export class BentLinks {
-  #known = ''
+export class LinkFaultSampler {
+  #lastPlanKey = ''
 
-  /** All that are bent now, if that changed since the last look; null otherwise. */
-  look(plan: NetworkPlan): Extract<Sample, { type: 'links' }> | null {
-    // What is in force in words is short, the links are many: they are only gone through when the words, or the endpoints, changed.
-    const known = plan.endpoints.length === 0 ? '' : [...plan.describe(), plan.endpoints.join()].join('\n')
-    if (known === this.#known) return null
-    const first = this.#known === ''
-    this.#known = known
-    const bent = bentLinks(plan)
+  /** Returns all impaired links, or null if nothing changed since the last sample. */
+  sample(plan: NetworkPlan): Extract<SampleEvent, { type: 'links' }> | null {
+    // Scanning all links is quadratic, so do it only if the plan's description or its endpoints changed.
+    const planKey = plan.endpoints.length === 0 ? '' : [...plan.describe(), plan.endpoints.join()].join('\n')
+    if (planKey === this.#lastPlanKey) return null
+    const first = this.#lastPlanKey === ''
+    this.#lastPlanKey = planKey
+    const bent = impairedLinks(plan)
     return first && bent.length === 0 ? null : { type: 'links', bent }
   }
 }
 
-function bentLinks(plan: NetworkPlan): readonly BentLink[] {
+function impairedLinks(plan: NetworkPlan): readonly ImpairedLink[] {
   if (plan.describe().length === 0) return []
-  const bent: BentLink[] = []
+  const bent: ImpairedLink[] = []
   for (const from of plan.endpoints) {
     for (const to of plan.endpoints) {
       const rules = plan.rules(from, to)
-      const words = linkWords(rules)
-      if (words !== null && bent.length < MOST_LINKS) bent.push({ from, to, cut: rules.cut, words })
+      const words = describeLinkRules(rules)
+      if (words !== null && bent.length < MAX_LINKS) bent.push({ from, to, cut: rules.cut, words })
     }
   }
   return bent
 }
 
-/** `cut`, `held`, `50 ms ± 10, 5 % loss`; null for a straight one. */
-export function linkWords(rules: LinkRules): string | null {
+/** Returns a label such as `cut`, `held` or `50 ms ± 10, 5 % loss`, or null for an unimpaired link. */
+export function describeLinkRules(rules: LinkRules): string | null {
   if (rules.cut) return 'cut'
   const { hold, delayMs, jitterMs, shape, loss, duplicate, reorder, corrupt, rate } = rules
   const words = [
     ...(hold ? ['held'] : []),
     ...(delayMs > 0 || jitterMs > 0
-      ? [`${tidy(delayMs)} ms${jitterMs > 0 ? ` ± ${tidy(jitterMs)}` : ''}${shape === 'exp' ? ' exp' : ''}`]
+      ? [`${formatShortDecimal(delayMs)} ms${jitterMs > 0 ? ` ± ${formatShortDecimal(jitterMs)}` : ''}${shape === 'exp' ? ' exp' : ''}`]
       : []),
-    ...share(loss, 'loss'),
-    ...share(duplicate, 'dup'),
-    ...share(reorder, 'reorder'),
-    ...share(corrupt, 'corrupt'),
-    ...(rate > 0 ? [rateWords(rate)] : []),
+    ...percentLabel(loss, 'loss'),
+    ...percentLabel(duplicate, 'dup'),
+    ...percentLabel(reorder, 'reorder'),
+    ...percentLabel(corrupt, 'corrupt'),
+    ...(rate > 0 ? [formatBitRate(rate)] : []),
   ]
   return words.length === 0 ? null : words.join(', ')
 }
 
-function share(chance: number, word: string): readonly string[] {
-  return chance > 0 ? [`${tidy(chance * 100)} % ${word}`] : []
+function percentLabel(probability: number, label: string): readonly string[] {
+  return probability > 0 ? [`${formatShortDecimal(probability * 100)} % ${label}`] : []
 }
 
-function rateWords(bytes: number): string {
+function formatBitRate(bytes: number): string {
   const bits = bytes * 8
-  if (bits >= 1e6) return `${tidy(bits / 1e6)} mbit/s`
-  return bits >= 1e3 ? `${tidy(bits / 1e3)} kbit/s` : `${tidy(bits)} bit/s`
+  if (bits >= 1e6) return `${formatShortDecimal(bits / 1e6)} mbit/s`
+  return bits >= 1e3 ? `${formatShortDecimal(bits / 1e3)} kbit/s` : `${formatShortDecimal(bits)} bit/s`
 }

@@ -1,53 +1,52 @@
-/** What the nodes have of the key that somebody used last. They say it with their statuses, so nobody is asked. */
+/** Samples each node's copy of the most recently used key. Nodes include it in their status, so sampling sends no queries. */
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Mode, NodeView, Settings } from '../../modes/mode.ts'
-import type { CopiesPicture, Sample } from '../../stream/events.ts'
+import type { ReplicaValues, SampleEvent } from '../../stream/events.ts'
 
-export interface Copied {
-  readonly mode: Pick<Mode, 'readsFrom'>
+export interface KeyCopySource {
+  readonly mode: Pick<Mode, 'readSource'>
   readonly settings: Settings
   readonly cluster: Pick<Cluster, 'watchKey' | 'copyOf'>
   views(): readonly NodeView[]
 }
 
-export class Copies {
+export class KeyCopySampler {
   #key: string | null = null
-  #told = ''
+  #lastJson = ''
 
-  /** Somebody reads or writes it. */
-  use(run: Copied, key: string): void {
-    if (run.mode.readsFrom === undefined || key === this.#key) return
+  watchKey(run: KeyCopySource, key: string): void {
+    if (run.mode.readSource === undefined || key === this.#key) return
     this.#key = key
     run.cluster.watchKey(key)
   }
 
-  /** If it changed since the last look. */
-  look(run: Copied): Extract<Sample, { type: 'copies' }> | null {
+  /** Returns null if nothing changed since the last sample. */
+  sample(run: KeyCopySource): Extract<SampleEvent, { type: 'copies' }> | null {
     const { mode, settings, cluster } = run
     const key = this.#key
-    if (key === null || mode.readsFrom === undefined) return null
+    if (key === null || mode.readSource === undefined) return null
     const live = run.views().flatMap(({ id, state }) => (state === 'live' ? [id] : []))
-    const told = live.flatMap((id) => copyOf(cluster, id, key))
-    // Just after another key was used nobody has spoken of it yet: what was told before still stands beside its own key.
-    if (told.length === 0 && live.length > 0) return null
-    const held = told.flatMap(({ id, value, elsewhere }) => (elsewhere ? [] : [[id, value] as const]))
-    const copies: CopiesPicture = { key, readsFrom: mode.readsFrom(settings), held }
-    const said = JSON.stringify(copies)
-    if (said === this.#told) return null
-    this.#told = said
+    const reported = live.flatMap((id) => copyOf(cluster, id, key))
+    // Right after a switch to another key no node has reported it yet, so keep the previous sample.
+    if (reported.length === 0 && live.length > 0) return null
+    const held = reported.flatMap(({ id, value, elsewhere }) => (elsewhere ? [] : [[id, value] as const]))
+    const copies: ReplicaValues = { key, readsFrom: mode.readSource(settings), held }
+    const json = JSON.stringify(copies)
+    if (json === this.#lastJson) return null
+    this.#lastJson = json
     return { type: 'copies', copies }
   }
 }
 
-interface Told {
+interface ReportedCopy {
   readonly id: EndpointId
   readonly value: string | null
   readonly elsewhere: boolean
 }
 
-/** Nothing from a node that has not heard of the key yet. */
-function copyOf(cluster: Copied['cluster'], id: EndpointId, key: string): readonly Told[] {
+/** Returns an empty list if the node has not reported this key yet. */
+function copyOf(cluster: KeyCopySource['cluster'], id: EndpointId, key: string): readonly ReportedCopy[] {
   const copy = cluster.copyOf(id)
   return copy?.key === key ? [{ id, value: copy.value ?? copy.hinted, elsewhere: copy.elsewhere }] : []
 }

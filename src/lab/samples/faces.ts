@@ -1,16 +1,16 @@
-/** How each node stands in its row: what its mode says of it, and how its process, disk and clock fare. */
+/** Samples the status row of each process: the mode's facts, plus its state, resource usage, and disk and clock faults. */
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClockFault, DiskFault } from '../../host/ipc.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Face } from '../../modes/face.ts'
-import { kindOf } from '../../modes/kind-of.ts'
+import type { NodeStatusRow } from '../../modes/face.ts'
+import { helperKindOf } from '../../modes/kind-of.ts'
 import type { Mode, NodeView, Settings } from '../../modes/mode.ts'
-import type { NodeFace, Sample } from '../../stream/events.ts'
-import { HostBook } from './host-numbers.ts'
-import { tidy } from './tidy.ts'
+import type { SampledStatusRow, SampleEvent } from '../../stream/events.ts'
+import { ResourceUsageTracker } from './host-numbers.ts'
+import { formatShortDecimal } from './tidy.ts'
 
-export interface Faced {
-  readonly mode: Pick<Mode, 'face' | 'helperKinds'>
+export interface StatusRowSource {
+  readonly mode: Pick<Mode, 'statusRow' | 'helperKinds'>
   readonly settings: Settings
   readonly cluster: Pick<Cluster, 'hostStatus' | 'diskOf' | 'clockOf'>
   views(): readonly NodeView[]
@@ -18,69 +18,72 @@ export interface Faced {
   lostForGood(id: EndpointId): boolean
 }
 
-const FACELESS: Face = { role: null, weight: 'none', facts: [], strip: null }
+const EMPTY_STATUS_ROW: NodeStatusRow = { role: null, weight: 'none', facts: [], strip: null }
 
-export class Faces {
-  readonly #host = new HostBook()
-  /** What was told last, as JSON. */
-  readonly #told = new Map<EndpointId, string>()
+export class StatusRowSampler {
+  readonly #resourceUsage = new ResourceUsageTracker()
+  /** The last emitted row of each process, as JSON. */
+  readonly #lastJson = new Map<EndpointId, string>()
   #ids = ''
-  readonly #ran = new Set<EndpointId>()
+  readonly #started = new Set<EndpointId>()
 
-  /** Those that changed since the last look; null: none. */
-  look(run: Faced, nowMs: number): Extract<Sample, { type: 'faces' }> | null {
+  /** Returns the rows that changed since the last sample, or null if none did. */
+  sample(run: StatusRowSource, nowMs: number): Extract<SampleEvent, { type: 'faces' }> | null {
     const views = run.processViews()
     const ids = views.map(({ id }) => id)
     this.#forget(ids)
     const { settings } = run
     const nodes = run.views()
-    const faces = views.map((view) => this.#face(run, view, nodes, settings, nowMs)).filter((face) => this.#isNews(face))
+    const faces = views.map((view) => this.#statusRow(run, view, nodes, settings, nowMs)).filter((row) => this.#hasChanged(row))
     const listed = ids.join()
     if (faces.length === 0 && listed === this.#ids) return null
     this.#ids = listed
     return { type: 'faces', ids, faces }
   }
 
-  #face(run: Faced, view: NodeView, nodes: readonly NodeView[], settings: Settings, nowMs: number): NodeFace {
+  #statusRow(run: StatusRowSource, view: NodeView, nodes: readonly NodeView[], settings: Settings, nowMs: number): SampledStatusRow {
     const { id, state } = view
-    if (state !== 'restarting') this.#ran.add(id)
+    if (state !== 'restarting') this.#started.add(id)
     const { cluster, mode } = run
-    const face = mode.face?.(view, nodes, settings) ?? FACELESS
+    const row = mode.statusRow?.(view, nodes, settings) ?? EMPTY_STATUS_ROW
     return {
       id,
-      state: state === 'restarting' && !this.#ran.has(id) ? 'starting' : state,
-      ...face,
-      // What a helper is does not change: its row says so while it is down too.
-      role: face.role ?? kindOf(mode, id)?.name ?? null,
-      ...this.#host.read(id, state === 'dead' ? null : cluster.hostStatus(id), nowMs),
-      disk: run.lostForGood(id) ? 'lost' : diskWords(cluster.diskOf(id)),
-      clock: clockWords(cluster.clockOf(id)),
+      state: state === 'restarting' && !this.#started.has(id) ? 'starting' : state,
+      ...row,
+      // A helper's role is fixed, so show it even while the helper is down.
+      role: row.role ?? helperKindOf(mode, id)?.name ?? null,
+      ...this.#resourceUsage.read(id, state === 'dead' ? null : cluster.hostStatus(id), nowMs),
+      disk: run.lostForGood(id) ? 'lost' : diskFaultLabel(cluster.diskOf(id)),
+      clock: clockFaultLabel(cluster.clockOf(id)),
     }
   }
 
-  #isNews(face: NodeFace): boolean {
-    const said = JSON.stringify(face)
-    if (this.#told.get(face.id) === said) return false
-    this.#told.set(face.id, said)
+  #hasChanged(row: SampledStatusRow): boolean {
+    const json = JSON.stringify(row)
+    if (this.#lastJson.get(row.id) === json) return false
+    this.#lastJson.set(row.id, json)
     return true
   }
 
   #forget(ids: readonly EndpointId[]): void {
-    this.#host.keep(ids)
-    for (const id of this.#told.keys()) if (!ids.includes(id)) this.#told.delete(id)
-    for (const id of this.#ran) if (!ids.includes(id)) this.#ran.delete(id)
+    this.#resourceUsage.retainOnly(ids)
+    for (const id of this.#lastJson.keys()) if (!ids.includes(id)) this.#lastJson.delete(id)
+    for (const id of this.#started) if (!ids.includes(id)) this.#started.delete(id)
   }
 }
 
-/** `slow 200 ms`, `full`, `fails`; null: sound. */
-export function diskWords({ slowMs, full, fail }: DiskFault): string | null {
-  const words = [...(fail ? ['fails'] : []), ...(full ? ['full'] : []), ...(slowMs > 0 ? [`slow ${slowMs} ms`] : [])]
-  return words.length === 0 ? null : words.join(', ')
+/** Returns a label such as `slow 200 ms`, `full` or `fails`, or null if the disk has no fault. */
+export function diskFaultLabel({ slowMs, full, fail }: DiskFault): string | null {
+  const labels = [...(fail ? ['fails'] : []), ...(full ? ['full'] : []), ...(slowMs > 0 ? [`slow ${slowMs} ms`] : [])]
+  return labels.length === 0 ? null : labels.join(', ')
 }
 
-/** `+60 s`, `-250 ms`, `drift 1 %`; null: steady. */
-export function clockWords({ skewMs, drift }: ClockFault): string | null {
-  const skew = Math.abs(skewMs) >= 1_000 ? `${tidy(skewMs / 1_000)} s` : `${skewMs} ms`
-  const words = [...(skewMs === 0 ? [] : [`${skewMs > 0 ? '+' : ''}${skew}`]), ...(drift === 0 ? [] : [`drift ${tidy(drift * 100)} %`])]
-  return words.length === 0 ? null : words.join(', ')
+/** Returns a label such as `+60 s`, `-250 ms` or `drift 1 %`, or null if the clock has no fault. */
+export function clockFaultLabel({ skewMs, drift }: ClockFault): string | null {
+  const skew = Math.abs(skewMs) >= 1_000 ? `${formatShortDecimal(skewMs / 1_000)} s` : `${skewMs} ms`
+  const labels = [
+    ...(skewMs === 0 ? [] : [`${skewMs > 0 ? '+' : ''}${skew}`]),
+    ...(drift === 0 ? [] : [`drift ${formatShortDecimal(drift * 100)} %`]),
+  ]
+  return labels.length === 0 ? null : labels.join(', ')
 }

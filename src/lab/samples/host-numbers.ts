@@ -1,48 +1,50 @@
-/** Memory and processor of each process, rounded so that a quiet one says the same number again and again. */
+/** Tracks the memory and CPU usage of each process, with hysteresis so that an idle process reports constant values. */
 import type { HostStatus } from '../../host/ipc.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import type { NodeFace } from '../../stream/events.ts'
+import type { SampledStatusRow } from '../../stream/events.ts'
 
-export type HostNumbers = Pick<NodeFace, 'rssMb' | 'cpuPercent'>
+export type ResourceUsage = Pick<SampledStatusRow, 'rssMb' | 'cpuPercent'>
 
-const NOTHING: HostNumbers = { rssMb: null, cpuPercent: null }
-/** Over which the processor's share is taken. */
+const NO_USAGE: ResourceUsage = { rssMb: null, cpuPercent: null }
+/** The window over which CPU usage is averaged. */
 const WINDOW_MS = 2_000
-/** Smaller changes are not told: megabytes, and percent of a core. */
-const STEP = 2
+/** Smaller changes, in megabytes or percent of a core, are not reported. */
+const MIN_CHANGE = 2
 
-interface Known {
-  readonly shown: HostNumbers
+interface UsageReading {
+  readonly shown: ResourceUsage
   readonly cpuUs: number
   readonly atMs: number
 }
 
-export class HostBook {
-  readonly #known = new Map<EndpointId, Known>()
+export class ResourceUsageTracker {
+  readonly #readings = new Map<EndpointId, UsageReading>()
 
-  /** `host` is null of a process that is dead or has not said anything yet. */
-  read(id: EndpointId, host: HostStatus | null, nowMs: number): HostNumbers {
+  /** `host` is null if the process is dead or has not reported a status yet. */
+  read(id: EndpointId, host: HostStatus | null, nowMs: number): ResourceUsage {
     if (host === null) {
-      this.#known.delete(id)
-      return NOTHING
+      this.#readings.delete(id)
+      return NO_USAGE
     }
     const { rssBytes, cpuUs } = host
-    const known = this.#known.get(id)
-    if (known !== undefined && cpuUs >= known.cpuUs && nowMs - known.atMs < WINDOW_MS) return known.shown
-    const before = known === undefined || cpuUs < known.cpuUs ? null : known
+    const last = this.#readings.get(id)
+    if (last !== undefined && cpuUs >= last.cpuUs && nowMs - last.atMs < WINDOW_MS) return last.shown
+    const before = last === undefined || cpuUs < last.cpuUs ? null : last
     const percent = before === null ? null : (cpuUs - before.cpuUs) / 10 / (nowMs - before.atMs)
-    const shown = { rssMb: steady(before?.shown.rssMb, rssBytes / 2 ** 20), cpuPercent: steady(before?.shown.cpuPercent, percent) }
-    this.#known.set(id, { shown, cpuUs, atMs: nowMs })
+    const shown = {
+      rssMb: withHysteresis(before?.shown.rssMb, rssBytes / 2 ** 20),
+      cpuPercent: withHysteresis(before?.shown.cpuPercent, percent),
+    }
+    this.#readings.set(id, { shown, cpuUs, atMs: nowMs })
     return shown
   }
 
-  /** Those that left are forgotten. */
-  keep(ids: readonly EndpointId[]): void {
-    for (const id of this.#known.keys()) if (!ids.includes(id)) this.#known.delete(id)
+  retainOnly(ids: readonly EndpointId[]): void {
+    for (const id of this.#readings.keys()) if (!ids.includes(id)) this.#readings.delete(id)
   }
 }
 
-function steady(shown: number | null | undefined, now: number | null): number | null {
-  if (now === null) return null
-  return typeof shown === 'number' && Math.abs(now - shown) < STEP ? shown : Math.round(now)
+function withHysteresis(shown: number | null | undefined, current: number | null): number | null {
+  if (current === null) return null
+  return typeof shown === 'number' && Math.abs(current - shown) < MIN_CHANGE ? shown : Math.round(current)
 }

@@ -1,80 +1,83 @@
-/** The rules that are watched while the cluster runs: the mode's own, what the checkers say so far, and what no mode may do. */
+/**
+ * Samples the invariants that are monitored during a run: the mode's own, the incremental checkers, no spontaneous crash, and health as
+ * predicted.
+ */
 import type { EndpointId, MachineEvent } from '../../machine/contract.ts'
 import type { InvariantRow, InvariantWatch } from '../../modes/face.ts'
 import type { Mode, NodeView, Settings } from '../../modes/mode.ts'
-import { Rule } from '../../modes/rule.ts'
-import type { Sample } from '../../stream/events.ts'
+import { LiveInvariant } from '../../modes/rule.ts'
+import type { SampleEvent } from '../../stream/events.ts'
 import type { LabEvent } from '../types.ts'
-import { LiveVerdict, type Written } from './live-verdict.ts'
+import { type HistoryPrefix, IncrementalChecker } from './live-verdict.ts'
 
-/** Checkers that a beginning of the history can be judged by, and that need nothing else. */
+/** Checkers that can judge a prefix of the history and need no final reads. */
 const LIVE_CHECKERS = ['linearizable']
-/** A row that holds says what was looked at, which changes all the time: it is told so often. */
-const TOLD_EVERY_MS = 2_000
+/** The detail text of a passing invariant changes constantly, so it is emitted at most this often. */
+const DETAIL_REFRESH_MS = 2_000
 
-export interface Watched {
+export interface InvariantSource {
   readonly settings: Settings
-  readonly mode: Pick<Mode, 'watch' | 'checks'>
-  /** What the lab did to a node's disk that explains its end; undefined: nothing. */
+  readonly mode: Pick<Mode, 'createInvariantWatch' | 'finalChecks'>
+  /** Returns the disk damage that the lab caused on a node, which explains a halt, or undefined. */
   damage(node: EndpointId): string | undefined
 }
 
-export class Invariants {
-  readonly #run: Watched
+export class InvariantSampler {
+  readonly #run: InvariantSource
   readonly #watch: InvariantWatch | null
-  readonly #verdicts: readonly LiveVerdict[]
-  readonly #alive = new Rule('no server crashes on its own', '')
-  readonly #well = new Rule('works as well as the faults allow', '')
-  #told = ''
-  #judged = ''
-  #toldMs = Number.NEGATIVE_INFINITY
-  readonly #toldBroken = new Set<string>()
+  readonly #verdicts: readonly IncrementalChecker[]
+  readonly #noCrashRule = new LiveInvariant('no server crashes on its own', '')
+  readonly #healthRule = new LiveInvariant('works as well as the faults allow', '')
+  #lastJson = ''
+  #lastStatuses = ''
+  #lastSampleMs = Number.NEGATIVE_INFINITY
+  readonly #reportedViolations = new Set<string>()
 
-  constructor(run: Watched, verdict: (checker: string) => LiveVerdict = (checker) => new LiveVerdict(checker)) {
+  constructor(run: InvariantSource, verdict: (checker: string) => IncrementalChecker = (checker) => new IncrementalChecker(checker)) {
     this.#run = run
-    this.#watch = run.mode.watch?.(run.settings) ?? null
-    this.#verdicts = LIVE_CHECKERS.filter((name) => run.mode.checks.includes(name)).map(verdict)
-    this.#alive.kept('none did')
-    this.#well.kept('no finding')
+    this.#watch = run.mode.createInvariantWatch?.(run.settings) ?? null
+    this.#verdicts = LIVE_CHECKERS.filter((name) => run.mode.finalChecks.includes(name)).map(verdict)
+    this.#noCrashRule.markHeld('none did')
+    this.#healthRule.markHeld('no finding')
   }
 
-  hear(event: LabEvent): void {
+  onEvent(event: LabEvent): void {
     const { type, text = type, node } = event
-    if (type === 'node') this.#watch?.hear(String(node), event.event as MachineEvent)
-    if (type === 'finding') this.#well.broken(text)
+    if (type === 'node') this.#watch?.onEvent(String(node), event.event as MachineEvent)
+    if (type === 'finding') this.#healthRule.markViolated(text)
     if (type !== 'exit') return
-    const asked = this.#run.damage(String(node))
-    if (event.reason === 'halted' && asked !== undefined) this.#alive.kept(`${String(node)} halted, as it must: ${asked}`)
-    else this.#alive.broken(text)
+    const damage = this.#run.damage(String(node))
+    if (event.reason === 'halted' && damage !== undefined) this.#noCrashRule.markHeld(`${String(node)} halted, as it must: ${damage}`)
+    else this.#noCrashRule.markViolated(text)
   }
 
-  /** If a row changed its colour since the last look, or what they rest on changed a while ago; null otherwise. */
-  look(nodes: readonly NodeView[], written: Written, nowMs: number): Extract<Sample, { type: 'invariants' }> | null {
-    this.#watch?.look(nodes)
-    for (const verdict of this.#verdicts) void verdict.look(written)
+  /** Returns a sample if an invariant's status changed, or if its detail text is due for a refresh; otherwise null. */
+  sample(nodes: readonly NodeView[], written: HistoryPrefix, nowMs: number): Extract<SampleEvent, { type: 'invariants' }> | null {
+    this.#watch?.checkStatuses(nodes)
+    for (const verdict of this.#verdicts) void verdict.poll(written)
     const rows = this.#rows()
-    const judged = rows.map(({ holds }) => holds).join()
-    if (judged === this.#judged && nowMs - this.#toldMs < TOLD_EVERY_MS) return null
-    const said = JSON.stringify(rows)
-    if (said === this.#told) return null
-    this.#judged = judged
-    this.#told = said
-    this.#toldMs = nowMs
+    const statuses = rows.map(({ holds }) => holds).join()
+    if (statuses === this.#lastStatuses && nowMs - this.#lastSampleMs < DETAIL_REFRESH_MS) return null
+    const json = JSON.stringify(rows)
+    if (json === this.#lastJson) return null
+    this.#lastStatuses = statuses
+    this.#lastJson = json
+    this.#lastSampleMs = nowMs
     return { type: 'invariants', rows }
   }
 
-  /** Rules that broke since this was asked last. Findings and deaths are not among them: the lab has told them already. */
+  /** Returns the invariants violated since the last call. Findings and crashes are excluded, because they have their own events. */
   newlyBroken(): readonly InvariantRow[] {
-    const broken = this.#judgedHere().filter(({ name, holds }) => holds === false && !this.#toldBroken.has(name))
-    for (const { name } of broken) this.#toldBroken.add(name)
+    const broken = this.#checkedRows().filter(({ name, holds }) => holds === false && !this.#reportedViolations.has(name))
+    for (const { name } of broken) this.#reportedViolations.add(name)
     return broken
   }
 
   #rows(): readonly InvariantRow[] {
-    return [...this.#judgedHere(), this.#well.row, this.#alive.row]
+    return [...this.#checkedRows(), this.#healthRule.row, this.#noCrashRule.row]
   }
 
-  #judgedHere(): readonly InvariantRow[] {
+  #checkedRows(): readonly InvariantRow[] {
     return [...(this.#watch?.rows() ?? []), ...this.#verdicts.map(({ row }) => row)]
   }
 }

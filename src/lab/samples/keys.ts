@@ -1,13 +1,13 @@
-/** Which keys a command mentions. */
+/** Extracts the keys that a command mentions, so that the views can follow them. */
 import type { ParsedCommand, SetExpr } from '../language/ast.ts'
 
-type Spoken = Omit<ParsedCommand, 'text'> & Readonly<Record<string, unknown>>
+type CommandFields = Omit<ParsedCommand, 'text'> & Readonly<Record<string, unknown>>
 
-/** As data (`put city Oslo`), as an argument of the mode's own (`ring city`), or in a set of nodes (`home(city,1)`). */
-export function keysIn(command: ParsedCommand): readonly string[] {
-  if (command.name === 'at' || command.name === 'after' || command.name === 'every') return keysIn(command.command)
-  const spoken: Spoken = { ...command }
-  const own = typeof spoken.key === 'string' ? [spoken.key] : []
+/** Finds keys in data commands (`put city Oslo`), mode commands (`ring city`) and node sets (`home(city,1)`). */
+export function keysMentionedIn(command: ParsedCommand): readonly string[] {
+  if (command.name === 'at' || command.name === 'after' || command.name === 'every') return keysMentionedIn(command.command)
+  const fields: CommandFields = { ...command }
+  const own = typeof fields.key === 'string' ? [fields.key] : []
   const given = command.name === 'mode-command' ? Object.values(command.args) : []
   return [...own, ...given.filter((arg) => typeof arg === 'string'), ...('nodes' in command ? keysOfSet(command.nodes) : [])]
 }
@@ -17,11 +17,10 @@ function keysOfSet(set: unknown): readonly string[] {
   return items.flatMap((item) => ('key' in item ? [item.key] : []))
 }
 
-/** Commands that read or write the value of a key. */
-const OF_VALUES: readonly string[] = ['put', 'get', 'del', 'append', 'cas', 'add', 'mul', 'resolve']
+const VALUE_COMMANDS: readonly string[] = ['put', 'get', 'del', 'append', 'cas', 'add', 'mul', 'resolve']
 
-/** The key whose value it reads or writes; null: it does neither. */
-export function valueKeyOf(command: ParsedCommand): string | null {
-  if (command.name === 'at' || command.name === 'after' || command.name === 'every') return valueKeyOf(command.command)
-  return OF_VALUES.includes(command.name) && 'key' in command && typeof command.key === 'string' ? command.key : null
+/** Returns the key whose value the command reads or writes, or null. */
+export function accessedKeyOf(command: ParsedCommand): string | null {
+  if (command.name === 'at' || command.name === 'after' || command.name === 'every') return accessedKeyOf(command.command)
+  return VALUE_COMMANDS.includes(command.name) && 'key' in command && typeof command.key === 'string' ? command.key : null
 }

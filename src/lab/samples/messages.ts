@@ -1,51 +1,51 @@
-/** What endpoints said to each other lately, for the views: asked of the shim's trace a few times a second, never on a packet's way. */
-import { isPerson, PROBE } from '../../machine/ids.ts'
+/** Samples recent messages for the views. It polls the shim's trace a few times a second, off the packet path. */
+import { isUserClient, PROBE } from '../../machine/ids.ts'
 import type { Shim, TraceRecord } from '../../net/types.ts'
 import { describeDatagram, stampOfDatagram } from '../../node/describe-datagram.ts'
 import type { MessageRecord } from '../../stream/events.ts'
 import { messageKind } from '../../stream/message-kind.ts'
 import type { EventStream } from '../run/events.ts'
 
-const EVERY_MS = 250
-/** The most one sample names, and of those the most that were dropped, and that are neither dropped nor rare. */
-export const MOST_RECORDS = 150
-export const MOST_DROPPED = 60
-export const MOST_COMMON = 40
-/** Heartbeats look all the same, and neither they nor the questions of an election may crowd out what answers them. */
-export const MOST_ALIKE = 10
-/** Of those that people's clients sent and got: they are the ones that people ask about. */
-export const MOST_OF_CLIENTS = 40
-/** A type with no more than this many in a sample is rare. */
-const RARE = 6
+const POLL_MS = 250
+/** Limits per sample: all records, dropped messages, and delivered messages of common types. */
+export const MAX_RECORDS = 150
+export const MAX_DROPPED = 60
+export const MAX_COMMON = 40
+/** A limit per message type, so that heartbeats and vote requests do not crowd out their replies. */
+export const MAX_PER_TYPE = 10
+/** The quota for messages of the user's clients, which are the ones users ask about. */
+export const MAX_CLIENT_RECORDS = 40
+/** A message type counts as rare if a sample has at most this many of it. */
+const MAX_RARE_COUNT = 6
 
-export class MessageSamples {
+export class MessageSampler {
   readonly #shim: Pick<Shim, 'trace'>
   readonly #events: Pick<EventStream, 'emit'>
   readonly #timer: NodeJS.Timeout
-  #asking: Promise<void> | null = null
+  #polling: Promise<void> | null = null
 
   constructor(shim: Pick<Shim, 'trace'>, events: Pick<EventStream, 'emit'>) {
     this.#shim = shim
     this.#events = events
-    this.#timer = setInterval(() => void this.look(), EVERY_MS)
+    this.#timer = setInterval(() => void this.poll(), POLL_MS)
   }
 
-  /** One question at a time: a shim that is slow to answer is not asked more. */
-  look(): Promise<void> {
-    this.#asking ??= this.#look().finally(() => {
-      this.#asking = null
+  /** At most one trace request is in flight, so a slow shim gets no extra load. */
+  poll(): Promise<void> {
+    this.#polling ??= this.#fetchTrace().finally(() => {
+      this.#polling = null
     })
-    return this.#asking
+    return this.#polling
   }
 
-  /** Resolves when all is told that left until now. */
+  /** Resolves when all messages sent so far have been emitted. */
   async catchUp(): Promise<void> {
-    await this.#asking
-    await this.look()
+    await this.#polling
+    await this.poll()
   }
 
-  async #look(): Promise<void> {
-    // A shim that died says so through its failure listener; there is nothing to add here.
+  async #fetchTrace(): Promise<void> {
+    // A dead shim is reported through its failure listener, so ignore the error here.
     const trace = await this.#shim.trace().catch(() => null)
     if (trace === null) return
     const { records, left } = sampleMessages(trace.records, trace.lost)
@@ -63,44 +63,44 @@ export interface MessageSample {
 }
 
 /**
- * The records that tell most, oldest first, at most MOST_RECORDS: dropped ones, those of people's clients, then rare types, then the oldest of
- * each other type, since those that follow each other are the ones that belong together. `lost`: how many more nobody saw. The probe does not
- * count.
+ * Selects up to MAX_RECORDS records, returned oldest first. Priority: dropped messages, user clients' messages, rare types, then the oldest
+ * of each other type, which keeps requests with their replies. Probe traffic is excluded. `lost` is the number of records that the trace
+ * missed.
  */
 export function sampleMessages(trace: readonly TraceRecord[], lost = 0): MessageSample {
-  const seen = trace.filter(({ from, to }) => from !== PROBE && to !== PROBE)
-  const types = seen.map(({ head, bytes }) => describeDatagram(head, bytes))
+  const traced = trace.filter(({ from, to }) => from !== PROBE && to !== PROBE)
+  const types = traced.map(({ head, bytes }) => describeDatagram(head, bytes))
   const kinds = types.map(messageKind)
   const counts = new Map<string, number>()
   for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1)
   const chosen = new Set<number>()
-  const choose = (most: number, wanted: (record: TraceRecord, kind: string) => boolean): void => {
-    let room = Math.min(most, MOST_RECORDS - chosen.size)
-    for (let i = 0; i < seen.length && room > 0; i++) {
-      const record = seen[i]
+  const choose = (limit: number, wanted: (record: TraceRecord, kind: string) => boolean): void => {
+    let remaining = Math.min(limit, MAX_RECORDS - chosen.size)
+    for (let i = 0; i < traced.length && remaining > 0; i++) {
+      const record = traced[i]
       if (record === undefined || chosen.has(i) || !wanted(record, kinds[i] ?? '?')) continue
       chosen.add(i)
-      room--
+      remaining--
     }
   }
-  choose(MOST_DROPPED, ({ fate }) => fate !== 'passed')
-  choose(MOST_OF_CLIENTS, ({ from, to }) => isPerson(from) || isPerson(to))
-  choose(MOST_RECORDS, ({ fate }, kind) => fate === 'passed' && (counts.get(kind) ?? 0) <= RARE)
-  const alike = new Map<string, number>()
-  choose(MOST_COMMON, ({ fate }, kind) => {
+  choose(MAX_DROPPED, ({ fate }) => fate !== 'passed')
+  choose(MAX_CLIENT_RECORDS, ({ from, to }) => isUserClient(from) || isUserClient(to))
+  choose(MAX_RECORDS, ({ fate }, kind) => fate === 'passed' && (counts.get(kind) ?? 0) <= MAX_RARE_COUNT)
+  const countsByKind = new Map<string, number>()
+  choose(MAX_COMMON, ({ fate }, kind) => {
     if (fate !== 'passed') return false
-    const count = (alike.get(kind) ?? 0) + 1
-    alike.set(kind, count)
-    return count <= MOST_ALIKE
+    const count = (countsByKind.get(kind) ?? 0) + 1
+    countsByKind.set(kind, count)
+    return count <= MAX_PER_TYPE
   })
-  const records = [...chosen].sort((a, b) => a - b).flatMap((i) => recordOf(seen[i], types[i]))
-  return { records, left: lost + seen.length - records.length }
+  const records = [...chosen].sort((a, b) => a - b).flatMap((i) => recordOf(traced[i], types[i]))
+  return { records, left: lost + traced.length - records.length }
 }
 
 function recordOf(record: TraceRecord | undefined, type = '?'): readonly MessageRecord[] {
   if (record === undefined) return []
   const { time, from, to, fate, left, head, damaged } = record
-  const told = [Math.round(time / 1e3), from, to, type, fate, left === undefined ? 0 : Math.round((left - time) / 1e3)] as const
+  const fields = [Math.round(time / 1e3), from, to, type, fate, left === undefined ? 0 : Math.round((left - time) / 1e3)] as const
   const stamp = damaged ? null : stampOfDatagram(from, head)
-  return [stamp === null ? told : [...told, stamp]]
+  return [stamp === null ? fields : [...fields, stamp]]
 }

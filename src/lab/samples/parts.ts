@@ -1,15 +1,19 @@
-/** Which group has which part of the keys, told when it changes. */
+/** Samples the assignment of shards to replica groups whenever it changes. */
 import type { Mode, NodeView, Settings } from '../../modes/mode.ts'
-import type { Sample } from '../../stream/events.ts'
+import type { SampleEvent } from '../../stream/events.ts'
 
-export class PartsBook {
-  #told = 'null'
+export class ShardMapSampler {
+  #lastJson = 'null'
 
-  look({ parts }: Pick<Mode, 'parts'>, all: readonly NodeView[], settings: Settings): Extract<Sample, { type: 'parts' }> | null {
-    const picture = parts?.(all, settings) ?? null
-    const said = JSON.stringify(picture)
-    if (said === this.#told) return null
-    this.#told = said
-    return { type: 'parts', parts: picture }
+  sample(
+    { shardLayout: parts }: Pick<Mode, 'shardLayout'>,
+    all: readonly NodeView[],
+    settings: Settings,
+  ): Extract<SampleEvent, { type: 'parts' }> | null {
+    const shardMap = parts?.(all, settings) ?? null
+    const json = JSON.stringify(shardMap)
+    if (json === this.#lastJson) return null
+    this.#lastJson = json
+    return { type: 'parts', parts: shardMap }
   }
 }

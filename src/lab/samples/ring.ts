@@ -1,26 +1,29 @@
-/** The ring by its owners, and the keys that somebody mentioned lately with those who keep them. */
-import type { ClusterPort, Mode } from '../../modes/mode.ts'
-import type { KeyPicture, Sample } from '../../stream/events.ts'
+/** Samples the consistent-hashing ring, and the preference lists of recently mentioned keys. */
+import type { ClusterInspector, Mode } from '../../modes/mode.ts'
+import type { KeyPlacement, SampleEvent } from '../../stream/events.ts'
 
-const MOST_KEYS = 5
+const MAX_KEYS = 5
 
-export class RingBook {
-  /** Newest first. */
+export class RingSampler {
+  /** Recently mentioned keys, newest first. */
   #keys: readonly string[] = []
-  #told = ''
+  #lastJson = ''
 
   mention(keys: readonly string[]): void {
-    for (const key of keys) this.#keys = [key, ...this.#keys.filter((one) => one !== key)].slice(0, MOST_KEYS)
+    for (const key of keys) this.#keys = [key, ...this.#keys.filter((other) => other !== key)].slice(0, MAX_KEYS)
   }
 
-  /** If it changed since the last look. Null too in a mode that has neither ring nor homes. */
-  look({ ring, homes }: Pick<Mode, 'ring' | 'homes'>, port: ClusterPort): Extract<Sample, { type: 'ring' }> | null {
+  /** Returns null if nothing changed since the last sample, or if the mode has neither a ring nor preference lists. */
+  sample(
+    { ringLayout: ring, homes }: Pick<Mode, 'ringLayout' | 'homes'>,
+    port: ClusterInspector,
+  ): Extract<SampleEvent, { type: 'ring' }> | null {
     if (ring === undefined && homes === undefined) return null
-    const keys = homes === undefined ? [] : this.#keys.map((key): KeyPicture => ({ key, ...homes(port, key) }))
+    const keys = homes === undefined ? [] : this.#keys.map((key): KeyPlacement => ({ key, ...homes(port, key) }))
     const sample = { type: 'ring', ring: ring?.(port.nodes(), port.settings) ?? null, keys } as const
-    const said = JSON.stringify(sample)
-    if (said === this.#told) return null
-    this.#told = said
+    const json = JSON.stringify(sample)
+    if (json === this.#lastJson) return null
+    this.#lastJson = json
     return sample
   }
 }

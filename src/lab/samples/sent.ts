@@ -1,25 +1,25 @@
-/** Messages that nodes sent, by type, between two looks. Each life of a node counts from nothing. */
+/** Counts the messages that nodes sent between two samples, by type. A node's counters restart at zero with each incarnation. */
 import type { HostStatus } from '../../host/ipc.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 
 type Counts = Readonly<Record<string, number>>
 
-export class SentMessages {
-  readonly #known = new Map<EndpointId, Counts>()
+export class SentMessageCounter {
+  readonly #lastCounts = new Map<EndpointId, Counts>()
 
   take(hosts: readonly (readonly [id: EndpointId, host: HostStatus | null])[]): Counts {
     const sent = new Map<string, number>()
     for (const [id, host] of hosts) {
       if (host === null) {
-        this.#known.delete(id)
+        this.#lastCounts.delete(id)
         continue
       }
-      const before = this.#known.get(id)
-      this.#known.set(id, host.messagesOut)
+      const before = this.#lastCounts.get(id)
+      this.#lastCounts.set(id, host.messagesOut)
       for (const [type, count] of Object.entries(host.messagesOut)) {
-        const had = before !== undefined && Object.hasOwn(before, type) ? (before[type] ?? 0) : 0
-        const more = count < had ? count : count - had
-        if (more > 0) sent.set(type, (sent.get(type) ?? 0) + more)
+        const previous = before !== undefined && Object.hasOwn(before, type) ? (before[type] ?? 0) : 0
+        const delta = count < previous ? count : count - previous
+        if (delta > 0) sent.set(type, (sent.get(type) ?? 0) + delta)
       }
     }
     return Object.fromEntries(sent)

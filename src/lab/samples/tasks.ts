@@ -1,15 +1,15 @@
-/** Work in tasks, told when it changes. */
+/** Samples the state of a job's tasks whenever it changes. */
 import type { Mode, NodeView } from '../../modes/mode.ts'
-import type { Sample } from '../../stream/events.ts'
+import type { SampleEvent } from '../../stream/events.ts'
 
-export class TasksBook {
-  #told = 'null'
+export class TaskSampler {
+  #lastJson = 'null'
 
-  look({ tasks }: Pick<Mode, 'tasks'>, all: readonly NodeView[]): Extract<Sample, { type: 'tasks' }> | null {
-    const picture = tasks?.(all) ?? null
-    const said = JSON.stringify(picture)
-    if (said === this.#told) return null
-    this.#told = said
-    return { type: 'tasks', tasks: picture }
+  sample({ jobProgress: tasks }: Pick<Mode, 'jobProgress'>, all: readonly NodeView[]): Extract<SampleEvent, { type: 'tasks' }> | null {
+    const progress = tasks?.(all) ?? null
+    const json = JSON.stringify(progress)
+    if (json === this.#lastJson) return null
+    this.#lastJson = json
+    return { type: 'tasks', tasks: progress }
   }
 }

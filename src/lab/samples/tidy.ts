@@ -1,4 +1,4 @@
-/** With two decimals at most, and none that are not needed. */
-export function tidy(value: number): string {
+/** Formats a number with at most two decimals and no trailing zeros. */
+export function formatShortDecimal(value: number): string {
   return String(Number(value.toFixed(2)))
 }

@@ -1,90 +1,90 @@
-/** Runs the blocks of a lab file on a running lab, command by command, and lets each block's draft judge the answers. `run` and `play` share it. */
+/** Runs the blocks of a lab file command by command, and records the answers in each block's state. Both `run` and `play` use it. */
 import { EnvironmentFailure } from '../../host/failure.ts'
 import type { CaseResult, CommandResult } from '../../report/result.ts'
 import type { Lab } from '../lab.ts'
 import { formatAnswer } from '../language/answers.ts'
 import type { LabStep } from '../language/lab-types.ts'
-import { innermost } from '../language/which-command.ts'
-import { Leash } from '../leash.ts'
-import { tellSample } from '../run/told.ts'
-import type { Mark } from '../session.ts'
-import type { BlockDraft } from './block.ts'
+import { innermostCommand } from '../language/which-command.ts'
+import { LinkedAbortSignal } from '../leash.ts'
+import { emitSample } from '../run/told.ts'
+import type { CountBaseline } from '../session.ts'
+import type { BlockState } from './block.ts'
 
 export interface BlockRunnerOptions {
   readonly lab: Lab
-  /** Gives up the command that runs. */
+  /** Aborts the running command. */
   readonly signal: AbortSignal
-  /** Runs through every `reset`, with which a run's own clock starts again. */
+  /** A clock that continues across `reset`, unlike the run's own. */
   nowNs(): number
-  /** Why a block that ends now was cut short, in words; null if it was not. */
+  /** Returns why a block that ends now was cut short, or null if it was not. */
   cut(): string | null
-  /** All commands of the block have ended, those in the background too. */
-  onOver(block: BlockDraft): void
-  /** A person watches: awaited before each command. Answers the step to take, since a student may have put it in other words. */
-  before?(block: BlockDraft, step: LabStep): Promise<LabStep>
-  onJudged?(block: BlockDraft, result: CommandResult): void
+  /** Called when all commands of the block have ended, including background ones. */
+  onOver(block: BlockState): void
+  /** Awaited before each command in interactive play. Returns the step to run, since a student may type an equivalent command. */
+  before?(block: BlockState, step: LabStep): Promise<LabStep>
+  onJudged?(block: BlockState, result: CommandResult): void
 }
 
 export class BlockRunner {
   readonly #options: BlockRunnerOptions
   readonly #background = new Set<Promise<void>>()
-  /** Where the todo blocks began, for the blocks that judge them. */
-  readonly #marks = new Map<string, Mark>()
+  /** The baseline at the start of each `todo` block, for its `check` blocks. */
+  readonly #marks = new Map<string, CountBaseline>()
 
   constructor(options: BlockRunnerOptions) {
     this.#options = options
   }
 
-  /** `goesOn` is asked before each command. */
-  async run(block: BlockDraft, goesOn: () => boolean): Promise<void> {
+  /** `shouldContinue` is called before each command. */
+  async run(block: BlockState, shouldContinue: () => boolean): Promise<void> {
     await this.begin(block)
-    await this.perform(block, block.block.steps, goesOn)
+    await this.perform(block, block.block.steps, shouldContinue)
     this.end(block)
   }
 
-  /** A block that judges a student's counts from where the student began. */
-  async begin(block: BlockDraft): Promise<void> {
+  /** A `check` block counts from the start of the `todo` block that it tests. */
+  async begin(block: BlockState): Promise<void> {
     const { lab } = this.#options
     const { role } = block.block
     const messages = await lab.run.passedMessages()
     const nowNs = lab.run.clock.nowNs()
-    const judged = role.kind === 'check' ? this.#marks.get(role.name) : undefined
-    if (judged !== undefined) lab.session.beginCheck(judged, nowNs)
+    const todoMark = role.kind === 'check' ? this.#marks.get(role.name) : undefined
+    if (todoMark !== undefined) lab.session.beginCheck(todoMark, nowNs)
     else {
       const mark = lab.session.beginBlock(nowNs, messages)
       if (role.kind === 'todo') this.#marks.set(role.name, mark)
     }
     block.begin(this.#options.nowNs())
-    tell(lab, block, 'begun')
+    emitBlockStatus(lab, block, 'begun')
   }
 
-  async perform(block: BlockDraft, steps: readonly LabStep[], goesOn: () => boolean): Promise<void> {
+  async perform(block: BlockState, steps: readonly LabStep[], shouldContinue: () => boolean): Promise<void> {
     for (const written of steps) {
-      if (!goesOn() || block.wrong) return
+      if (!shouldContinue() || block.wrong) return
       const step = (await this.#options.before?.(block, written)) ?? written
       if (block.stopped.aborted) return
-      const running = this.#step(block, step)
-      if (step.command.background) this.#sendOff(block, running)
+      const running = this.#runStep(block, step)
+      if (step.command.background) this.#trackBackground(block, running)
       else await running
     }
   }
 
-  end(block: BlockDraft): void {
+  end(block: BlockState): void {
     const { lab } = this.#options
     lab.session.stopRepeating()
     block.end(this.#options.nowNs(), lab.run.events.recent(), lab.session.blockNs, this.#options.cut())
-    if (block.over) this.#over(block)
+    if (block.over) this.#finish(block)
   }
 
-  /** Resolves when nothing runs in the background any more. */
+  /** Resolves when all background commands have ended. */
   async settle(): Promise<void> {
     await Promise.all(this.#background)
   }
 
-  async #step(block: BlockDraft, step: LabStep): Promise<void> {
+  async #runStep(block: BlockState, step: LabStep): Promise<void> {
     const { lab } = this.#options
-    const leash = new Leash(this.#options.signal, block.stopped)
-    const { signal } = leash
+    const linkedSignal = new LinkedAbortSignal(this.#options.signal, block.stopped)
+    const { signal } = linkedSignal
     const startedMs = performance.now()
     let lateMs = 0
     const unlisten = lab.on('event', (event) => {
@@ -93,41 +93,45 @@ export class BlockRunner {
     })
     try {
       const answer = await lab.execute(step.command, { signal, scripted: true })
-      const lines = formatAnswer(answer, innermost(step.command).name)
+      const lines = formatAnswer(answer, innermostCommand(step.command).name)
       const result = block.judge(step, answer, lines, { ms: performance.now() - startedMs, lateMs }, signal.aborted)
       this.#options.onJudged?.(block, result)
-      if (lab.run.failure !== null) breakBlock(block, new EnvironmentFailure(`the lab broke: ${lab.run.failure.message}`))
+      if (lab.run.failure !== null) failBlockWithError(block, new EnvironmentFailure(`the lab broke: ${lab.run.failure.message}`))
     } catch (error) {
-      breakBlock(block, error)
+      failBlockWithError(block, error)
     } finally {
-      leash.release()
+      linkedSignal.release()
       unlisten()
     }
   }
 
-  /** Judged when it ends, whichever block runs by then. */
-  #sendOff(block: BlockDraft, running: Promise<void>): void {
+  /** A background command is judged when it ends, even if a later block is running by then. */
+  #trackBackground(block: BlockState, running: Promise<void>): void {
     block.waiting += 1
     const watched = running.finally(() => {
       this.#background.delete(watched)
       block.waiting -= 1
-      if (block.over) this.#over(block)
+      if (block.over) this.#finish(block)
     })
     this.#background.add(watched)
   }
 
-  #over(block: BlockDraft): void {
-    tell(this.#options.lab, block, block.status)
+  #finish(block: BlockState): void {
+    emitBlockStatus(this.#options.lab, block, block.status)
     this.#options.onOver(block)
   }
 }
 
-/** Which block runs, and what became of it, in the one stream, so that whoever draws the run can show the lesson beside it. */
-export function tell({ run }: Lab, { file, block: { line, heading } }: BlockDraft, status: CaseResult['status'] | 'begun'): void {
-  tellSample(run.events, { type: 'block', file, line, heading, status: status === 'environment' ? 'failed' : status })
+/** Emits a block's status to the event stream, so that views can show the lesson beside the run. */
+export function emitBlockStatus(
+  { run }: Lab,
+  { file, block: { line, heading } }: BlockState,
+  status: CaseResult['status'] | 'begun',
+): void {
+  emitSample(run.events, { type: 'block', file, line, heading, status: status === 'environment' ? 'failed' : status })
 }
 
-/** What was thrown instead of answered. */
-export function breakBlock(block: BlockDraft | undefined, error: unknown): void {
-  block?.broke(error instanceof EnvironmentFailure ? 'environment' : 'failed', error instanceof Error ? error.message : String(error))
+/** Fails the block with an error that a command threw. */
+export function failBlockWithError(block: BlockState | undefined, error: unknown): void {
+  block?.fail(error instanceof EnvironmentFailure ? 'environment' : 'failed', error instanceof Error ? error.message : String(error))
 }

@@ -1,71 +1,71 @@
-/** The lessons as the author's guide lists them: week by week, what is still to come, and where those are that have moved. */
+/** Reads the lesson index in labs/README.md: lessons by week, planned lessons, theme titles and renamed lessons. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packagePath } from '../../package.ts'
 
-/** `seconds`: what its run was measured to take. */
+/** `seconds` is the lesson's measured running time. */
 export interface ListedLesson {
   readonly name: string
   readonly title: string
   readonly seconds: number
 }
 
-export interface Week {
-  /** `Week 2: Elections`, or of what is no week, `More: exercises`. */
+export interface CourseWeek {
+  /** A heading such as `Week 2: Elections` or `More: exercises`. */
   readonly title: string
   readonly lessons: readonly ListedLesson[]
-  /** What nobody has written yet, in words. */
+  /** Titles of lessons that are planned but not written. */
   readonly coming: readonly string[]
 }
 
-const LISTS = '## The labs that are here'
+const INDEX_HEADING = '## The labs that are here'
 const HEADING = /^### (.+)$/
-/** `| election | [A split vote](election/split-vote.md) | 10 |` */
-const LESSON = /^\| \w* \| \[(.+)\]\((\S+)\.md\) \| (\d+) \|$/
-/** `| coming | MapReduce | |` */
-const COMING = /^\| coming \| ([^|[\]]+) \| *\|$/
-/** `| failures/five-crash-three | failures/how-many-failures |` */
-const MOVED = /^\| (\S+\/\S+) \| (\S+\/\S+) \|$/
-/** `| election | Elections |` */
-const THEME = /^\| (\w+) \| ([^|[\]]+) \|$/
+/** Matches `| election | [A split vote](election/split-vote.md) | 10 |`. */
+const LESSON_ROW = /^\| \w* \| \[(.+)\]\((\S+)\.md\) \| (\d+) \|$/
+/** Matches `| coming | MapReduce | |`. */
+const PLANNED_ROW = /^\| coming \| ([^|[\]]+) \| *\|$/
+/** Matches an old and a new name: `| failures/five-crash-three | failures/how-many-failures |`. */
+const MOVED_ROW = /^\| (\S+\/\S+) \| (\S+\/\S+) \|$/
+/** Matches a theme's folder and title: `| election | Elections |`. */
+const THEME_ROW = /^\| (\w+) \| ([^|[\]]+) \|$/
 
-export function weeks(): readonly Week[] {
+export function readCourseWeeks(): readonly CourseWeek[] {
   const found: { title: string; lessons: ListedLesson[]; coming: string[] }[] = []
-  for (const line of lines()) {
+  for (const line of indexLines()) {
     const [, heading] = HEADING.exec(line) ?? []
     if (heading !== undefined) found.push({ title: heading, lessons: [], coming: [] })
-    const [, title = '', name, seconds] = LESSON.exec(line) ?? []
+    const [, title = '', name, seconds] = LESSON_ROW.exec(line) ?? []
     if (name !== undefined) found.at(-1)?.lessons.push({ name, title, seconds: Number(seconds) })
-    const [, coming] = COMING.exec(line) ?? []
+    const [, coming] = PLANNED_ROW.exec(line) ?? []
     if (coming !== undefined) found.at(-1)?.coming.push(coming)
   }
   return found.filter(({ lessons, coming }) => lessons.length + coming.length > 0)
 }
 
-/** Where the lessons of an earlier version are today, by their old names. */
+/** Maps the old names of renamed lessons to their current names. */
 export function movedLessons(): ReadonlyMap<string, string> {
-  return pairs(MOVED)
+  return readPairs(MOVED_ROW)
 }
 
-/** By folder. */
+/** Maps each theme's folder to its title. */
 export function themeTitles(): ReadonlyMap<string, string> {
-  return pairs(THEME)
+  return readPairs(THEME_ROW)
 }
 
-function pairs(row: RegExp): ReadonlyMap<string, string> {
+function readPairs(row: RegExp): ReadonlyMap<string, string> {
   return new Map(
-    lines().flatMap((line): [string, string][] => {
+    indexLines().flatMap((line): [string, string][] => {
       const [, key, value] = row.exec(line) ?? []
       return key === undefined || value === undefined ? [] : [[key, value]]
     }),
   )
 }
 
-/** The end of the author's guide; none where the guide is not there. */
-function lines(): readonly string[] {
+/** Returns the lines of the index section, or none if the README is missing. */
+function indexLines(): readonly string[] {
   try {
     const guide = readFileSync(join(packagePath('labs/'), 'README.md'), 'utf8')
-    return guide.slice(Math.max(0, guide.indexOf(LISTS))).split('\n')
+    return guide.slice(Math.max(0, guide.indexOf(INDEX_HEADING))).split('\n')
   } catch {
     return []
   }

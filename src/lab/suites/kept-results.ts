@@ -1,39 +1,39 @@
-/** `result.json` and `lab.md` in the run folder: what a report, a program or a later look needs to know how it ended. */
+/** Writes `result.json` and `lab.md` to the run folder, for reports and other tools. */
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EnvironmentFailure, reasonOf } from '../../host/failure.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../host/failure.ts'
 import { packageVersion } from '../../package.ts'
 import { RESULT_FORMAT } from '../../report/json.ts'
 import { exit, exitOfSuite } from '../../report/outcome.ts'
 import type { SuiteResult } from '../../report/result.ts'
-import { checkOf, type Judgement } from '../judge/always.ts'
+import { type AlwaysResult, alwaysResultToCheck } from '../judge/always.ts'
 import { sessionChecks } from '../judge/checked.ts'
-import { resumeLine } from '../resume/resume-line.ts'
+import { resumeCommandLine } from '../resume/resume-line.ts'
 import type { Run } from '../run/run.ts'
-import { operationsOf, ribbonOf } from './suite-result.ts'
+import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
 import { stallOf } from './witness.ts'
 
-/** Which runs are kept longest hangs on the status. */
-export function keepResult(result: SuiteResult): void {
-  if (result.folder !== null) keep(result.folder, 'lab', result)
+/** The stored status also decides which run folders are pruned last. */
+export function writeSuiteResult(result: SuiteResult): void {
+  if (result.folder !== null) writeResultFile(result.folder, 'lab', result)
 }
 
-/** The lab as it was when it ran: the file may change, and a report still shows what happened to this text. */
-export function keepLabText(folder: string, text: string): void {
+/** Stores the lab's text as it ran, so that a report stays correct if the source file changes. */
+export function writeLabText(folder: string, text: string): void {
   write(join(folder, 'lab.md'), text)
 }
 
-/** Keeps the result of a run, with what became of its armed rules, and ends its processes whether or not that could be written. */
-export async function endSession(run: Run, armed: readonly Judgement[]): Promise<void> {
+/** Writes the run's result, including its `always` rules, and closes the run even if writing fails. */
+export async function endSession(run: Run, alwaysResults: readonly AlwaysResult[]): Promise<void> {
   try {
-    if (!run.judged) keepSession(run, armed)
+    if (!run.judged) writeSessionResult(run, alwaysResults)
   } finally {
     await run.close()
   }
 }
 
-/** Of a session at the prompt, of a test, and of each cluster that a `reset` replaced. A suite writes its own over it. */
-function keepSession(run: Run, armed: readonly Judgement[]): void {
+/** Writes the result of an interactive session, a test, or a cluster replaced by `reset`. A suite overwrites it with its own. */
+function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): void {
   const { mode, nodes, seed, given } = run.options
   const settings = Object.fromEntries(
     given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value]),
@@ -41,7 +41,7 @@ function keepSession(run: Run, armed: readonly Judgement[]): void {
   const flags = Object.entries(settings).map(([name, value]) => ` --${name} ${value}`)
   const nowNs = run.clock.nowNs()
   const events = run.events.recent()
-  keep(run.folder.path, 'session', {
+  writeResultFile(run.folder.path, 'session', {
     file: '',
     title: `A session of ${mode.name}`,
     mode: mode.name,
@@ -50,26 +50,26 @@ function keepSession(run: Run, armed: readonly Judgement[]): void {
     settings,
     round: 1,
     cases: [],
-    checks: [...sessionChecks(run.checked, run.history.events()), ...armed.map(checkOf)],
+    checks: [...sessionChecks(run.checked, run.history.events()), ...alwaysResults.map(alwaysResultToCheck)],
     verdicts: [],
-    operations: operationsOf({ run }),
-    ribbon: ribbonOf({ run }, 0),
+    operations: operationCountsOf({ run }),
+    ribbon: healthTimelineOf({ run }, 0),
     stalls: events.flatMap((event) => (event.type === 'stall' ? [stallOf(event, event.time)] : [])),
     incidents: [],
     hostLoss: [],
     cut: 'none',
-    reproduce: resumeLine(run.options) || `splitbrain --mode ${mode.name} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
+    reproduce: resumeCommandLine(run.options) || `splitbrain --mode ${mode.name} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
     folder: run.folder.path,
     ms: nowNs / 1e6,
   })
 }
 
-/** A folder that is gone takes no result: another lab that started meanwhile may have pruned it, or a person removed it. */
-function keep(folder: string, kind: 'lab' | 'session', result: SuiteResult): void {
+/** Does nothing if the folder is gone: another lab may have pruned it, or the user deleted it. */
+function writeResultFile(folder: string, kind: 'lab' | 'session', result: SuiteResult): void {
   if (!existsSync(folder)) return
   const status = exitOfSuite(result) === 0 ? 'passed' : 'failed'
   const { version, platform, arch } = process
-  const made = {
+  const header = {
     format: RESULT_FORMAT,
     kind,
     status: kind === 'session' ? sessionStatus(result) : status,
@@ -77,18 +77,18 @@ function keep(folder: string, kind: 'lab' | 'session', result: SuiteResult): voi
     node: version,
     platform: `${platform} ${arch}`,
   }
-  write(join(folder, 'result.json'), `${JSON.stringify({ ...made, ...result }, null, 2)}\n`)
+  write(join(folder, 'result.json'), `${JSON.stringify({ ...header, ...result }, null, 2)}\n`)
 }
 
 function write(file: string, text: string): void {
   try {
     writeFileSync(file, text)
   } catch (cause) {
-    throw new EnvironmentFailure(`${file} cannot be written: ${reasonOf(cause)}`, cause)
+    throw new EnvironmentFailure(`${file} cannot be written: ${systemReasonOf(cause)}`, cause)
   }
 }
 
-/** Nobody asks a session for anything but its checks, so it has passed when all of them were asked and said so of everything. */
+/** A session passes only if it ran at least one check, and all of its checks are valid for the whole history. */
 function sessionStatus(result: SuiteResult): 'passed' | 'failed' | 'unknown' {
   const code = exitOfSuite(result)
   if (code === exit.unknown || (code === exit.passed && result.checks.length === 0)) return 'unknown'

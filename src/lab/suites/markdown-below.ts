@@ -1,23 +1,22 @@
-/** The Markdown files that a folder stands for: a person's own, not what programs keep there. */
+/** Finds the Markdown files under a folder, skipping hidden and tool-generated folders. */
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Packages bring labs of their own, and archives from a Mac a shadow of each file. */
-const NOT_OURS = ['node_modules', '__MACOSX']
+/** Packages bring their own labs, and macOS archives hold a metadata copy of each file. */
+const IGNORED_FOLDERS = ['node_modules', '__MACOSX']
 
-/** As browsers, editors and course systems name Markdown; some Windows programs put `.txt` behind it. */
+/** Matches the common Markdown extensions. Some Windows programs append `.txt`. */
 const MARKDOWN = /\.(?:md|markdown|mdown|mkdn?)(?:\.txt)?$/i
 
-/** The name without what says that it is Markdown. */
-export function withoutEnding(name: string): string {
+export function stripMarkdownExtension(name: string): string {
   return name.replace(MARKDOWN, '')
 }
 
 /**
- * By name, in subfolders too, but for hidden ones (`.splitbrain` holds a copy of each lab that ran). A folder that cannot be read, and one called
- * `x.md` without a file in it, stand for themselves. `wanted`: by their paths.
+ * Lists the files whose path satisfies `wanted`, recursively and sorted by name. Hidden folders are skipped, since `.splitbrain` holds a
+ * copy of each lab that ran. An unreadable folder, or an empty one named `x.md`, is returned as a path itself.
  */
-export function markdownBelow(folder: string, wanted = isMarkdown): string[] {
+export function findMarkdownFiles(folder: string, wanted = isMarkdown): string[] {
   return filesBelow(folder, wanted, new Set())
 }
 
@@ -25,48 +24,48 @@ export function isMarkdown(path: string): boolean {
   return MARKDOWN.test(path)
 }
 
-/** The folders right below it by the same rule, links apart. */
-export function foldersIn(folder: string): string[] {
-  const entries = (entriesOf(folder, new Set()) ?? []).filter((entry) => isOurs(entry) && entry.isDirectory())
+/** Lists the direct subfolders, without hidden or ignored ones and without symlinks. */
+export function listSubfolders(folder: string): string[] {
+  const entries = (entriesOf(folder, new Set()) ?? []).filter((entry) => isUserEntry(entry) && entry.isDirectory())
   return entries.map(({ name }) => join(folder, name)).sort()
 }
 
-/** `seen`: folders that were read, by their real paths, since a link may lead back to where one comes from. */
-function filesBelow(folder: string, wanted: (path: string) => boolean, seen: Set<string>): string[] {
-  const entries = entriesOf(folder, seen)
+/** `visited` holds the real paths of folders already read, to stop symlink cycles. */
+function filesBelow(folder: string, wanted: (path: string) => boolean, visited: Set<string>): string[] {
+  const entries = entriesOf(folder, visited)
   if (entries === null) return [folder]
   return entries
-    .filter(isOurs)
+    .filter(isUserEntry)
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(folder, entry.name)
       const named = wanted(path) ? [path] : []
-      const below = isFolder(entry, path) ? filesBelow(path, wanted, seen) : []
+      const below = isFolder(entry, path) ? filesBelow(path, wanted, visited) : []
       return below.length > 0 ? below : named
     })
 }
 
-function entriesOf(folder: string, seen: Set<string>): Dirent[] | null {
+function entriesOf(folder: string, visited: Set<string>): Dirent[] | null {
   try {
     const real = realpathSync(folder)
-    if (seen.has(real)) return []
-    seen.add(real)
+    if (visited.has(real)) return []
+    visited.add(real)
     return readdirSync(folder, { withFileTypes: true })
   } catch {
     return null
   }
 }
 
-function isOurs({ name }: Dirent): boolean {
-  return !name.startsWith('.') && !NOT_OURS.includes(name)
+function isUserEntry({ name }: Dirent): boolean {
+  return !name.startsWith('.') && !IGNORED_FOLDERS.includes(name)
 }
 
 function isFolder(entry: Dirent, path: string): boolean {
-  return entry.isSymbolicLink() ? isFileOrFolder(path) === 'folder' : entry.isDirectory()
+  return entry.isSymbolicLink() ? pathKindOf(path) === 'folder' : entry.isDirectory()
 }
 
-/** Null for anything else, and for a link that leads nowhere. */
-export function isFileOrFolder(path: string): 'file' | 'folder' | null {
+/** Returns null for a special file, a missing path or a dangling symlink. */
+export function pathKindOf(path: string): 'file' | 'folder' | null {
   try {
     const stats = statSync(path)
     return stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : null

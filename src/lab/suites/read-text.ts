@@ -1,27 +1,27 @@
-/** Labs and solutions as files. Prose that is not UTF-8 or UTF-16 is read as Windows-1252, and `foreign` tells callers that need exact letters. */
+/** Reads and edits lab files and submissions in their own encoding. Text that is not UTF-8 or UTF-16 is read as Windows-1252. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { decodeText, encodeText, SAVE_AS_UTF8, withBom } from '../../util/text-decoding.ts'
 
 export interface TextFile {
-  /** With its byte-order mark, if it has one: the fingerprints in tables of marks include it. */
+  /** The text, including any byte-order mark, because the fingerprints in mark tables cover it. */
   readonly text: string
-  /** The file is in some one-byte encoding, so letters outside ASCII are a guess. */
+  /** Whether the file is in a single-byte encoding, which makes its non-ASCII characters a guess. */
   readonly foreign: boolean
 }
 
-/** Throws BadText for a file that is no text. */
+/** Throws BadText if the file is not text. */
 export function readTextFile(path: string): TextFile {
   const decoded = decodeText(readFileSync(path), 'windows-1252')
   return { text: withBom(decoded), foreign: decoded.encoding === 'windows-1252' }
 }
 
 /**
- * Writes the file with `change` made to its text, and every byte that the change does not touch as it was. Throws if the file no longer reads as
- * `was`, or if its encoding lacks a letter of the new text.
+ * Applies `change` to the file's text, preserving all other bytes. Throws if the file no longer holds `expectedText`, or if its encoding
+ * cannot represent the new text.
  */
-export function changeText(path: string, was: string, change: (text: string) => string): void {
+export function editTextFile(path: string, expectedText: string, change: (text: string) => string): void {
   const before = decodeText(readFileSync(path), 'windows-1252')
-  if (withBom(before) !== was) throw new Error(`${path} was changed while it ran, and stays as it is; run --update again`)
+  if (withBom(before) !== expectedText) throw new Error(`${path} was changed while it ran, and stays as it is; run --update again`)
   const text = change(before.text)
   if (text === before.text) return
   const bytes = encodeText({ ...before, text })

@@ -1,20 +1,20 @@
-/** Many labs, several at once if asked, again and again if asked: the engine behind `splitbrain run`. */
+/** The engine of `splitbrain run`: runs many labs, optionally in parallel and repeatedly. */
 import { resolve } from 'node:path'
 import { messageOf } from '../../host/failure.ts'
-import { type Shard, shardOf, shardText } from '../../machine/shard.ts'
+import { type CiSlice, ciSliceOf, formatCiSlice } from '../../machine/shard.ts'
 import { findMode } from '../../modes/registry.ts'
 import { packageVersion } from '../../package.ts'
 import { exitOfSuite } from '../../report/outcome.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { Refusal } from '../answer.ts'
 import type { LabRun } from '../language/lab-types.ts'
-import { type GivenAnswer, updateAnswers } from '../language/match.ts'
-import { optionsFrom } from '../options-from.ts'
+import { type RecordedAnswer, updateAnswers } from '../language/match.ts'
+import { optionsFromSettings } from '../options-from.ts'
 import type { RunOptions } from '../run-options.ts'
 import { UsageError } from '../usage-error.ts'
-import { keepResult } from './kept-results.ts'
+import { writeSuiteResult } from './kept-results.ts'
 import { type LabSelection, type LabSource, readLabs } from './lab-files.ts'
-import { changeText } from './read-text.ts'
+import { editTextFile } from './read-text.ts'
 import { runSuite } from './suite.ts'
 
 export interface RunLabsRequest extends LabSelection {
@@ -23,84 +23,84 @@ export interface RunLabsRequest extends LabSelection {
   readonly untilFail: boolean
   readonly bail: boolean
   readonly patience: number
-  /** Overrides the labs' own. */
+  /** Overrides the seed of every lab. */
   readonly seed: string | null
   /** Rewrite the answer lines of the files instead of comparing. */
   readonly update: boolean
-  /** Only this part of the labs. */
-  readonly shard?: Shard
-  /** Run folders are made below it; the working directory if left out. */
+  /** Runs only this CI slice of the labs. */
+  readonly shard?: CiSlice
+  /** The directory under which run folders are created. Defaults to the working directory. */
   readonly baseDir?: string
-  /** As in `RunOptions`: whoever asks for it releases the folder of each suite, and those before its resets. */
+  /** Protects the run folders from pruning. The caller must release each suite's folder, including those from before its resets. */
   readonly holdFolders?: boolean
-  /** As `files` in `RunOptions`, of the lab that asks: none of them may start again, or there would be no end of clusters. */
+  /** The lab files that are already running. None may be started again, which prevents infinite recursion. */
   readonly within?: readonly string[] | undefined
 }
 
-/** `--until-fail` alone goes on this often. */
-const MOST_ROUNDS = 10_000
+/** The round limit of `--until-fail` without `--repeat`. */
+const MAX_ROUNDS = 10_000
 
-interface Task {
+interface SuiteTask {
   readonly source: LabSource
   readonly labRun: LabRun
   readonly round: number
-  /** As in `RunEvent`. */
+  /** The total number of suites; null if the run continues until a failure. */
   readonly of: number | null
 }
 
-/** Rejects before anything starts: with UsageError if any file does not parse, with Refusal if one would run within itself. */
+/** Rejects before starting anything: with UsageError if a file does not parse, with Refusal if a lab would run itself. */
 export async function runLabs(request: RunLabsRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult> {
   const startedAt = new Date().toISOString()
   const startedMs = performance.now()
-  const sources = shardOf(readLabs(request), request.shard)
+  const sources = ciSliceOf(readLabs(request), request.shard)
   const { within = [] } = request
-  const again = sources.find(({ file }) => within.includes(resolve(file)))
-  if (again !== undefined) throw new Refusal(`${again.file} runs itself`)
-  for (const source of sources) for (const labRun of source.lab.runs) optionsOf({ source, labRun }, request)
-  const ran = await runTasks(allTasks(sources, request), request, report, signal)
+  const recursive = sources.find(({ file }) => within.includes(resolve(file)))
+  if (recursive !== undefined) throw new Refusal(`${recursive.file} runs itself`)
+  for (const source of sources) for (const labRun of source.lab.runs) runOptionsForLab({ source, labRun }, request)
+  const results = await runTasks(allTasks(sources, request), request, report, signal)
   return {
     version: packageVersion(),
     node: process.version,
     platform: `${process.platform} ${process.arch}`,
     startedAt,
     patience: request.patience,
-    ...ran,
-    ...(request.shard === undefined ? {} : { shards: [shardText(request.shard)] }),
+    ...results,
+    ...(request.shard === undefined ? {} : { shards: [formatCiSlice(request.shard)] }),
     ms: performance.now() - startedMs,
   }
 }
 
-/** As many workers as jobs take the next task until there is none, or a reason to stop. */
+/** Runs the tasks on `jobs` concurrent workers, until none is left or the run must stop. */
 async function runTasks(
-  tasks: Generator<Task, undefined>,
+  tasks: Generator<SuiteTask, undefined>,
   request: RunLabsRequest,
   report: (event: RunEvent) => void,
   signal: AbortSignal,
 ): Promise<Pick<RunResult, 'suites' | 'unwritten'>> {
   const suites: (SuiteResult | undefined)[] = []
   const unwritten: string[] = []
-  const answers = new Map<LabSource, GivenAnswer[]>()
+  const answers = new Map<LabSource, RecordedAnswer[]>()
   let stop = false
   const worker = async (): Promise<void> => {
     while (!stop) {
       const task = tasks.next().value
       if (task === undefined) return
-      const place = suites.push(undefined) - 1
+      const index = suites.push(undefined) - 1
       const outcome = await runTask(task, request, report, signal)
       unwritten.push(...outcome.unkept)
-      suites[place] = outcome.result
+      suites[index] = outcome.result
       answers.set(task.source, [...(answers.get(task.source) ?? []), ...outcome.answers])
       stop ||= signal.aborted || ((request.bail || request.untilFail) && exitOfSuite(outcome.result) !== 0)
     }
   }
   await Promise.all(Array.from({ length: Math.max(1, request.jobs) }, worker))
-  if (request.update) for (const [source, given] of answers) unwritten.push(...tried(() => rewrite(source, given)))
+  if (request.update) for (const [source, given] of answers) unwritten.push(...collectWriteError(() => rewriteAnswers(source, given)))
   return { suites: suites.filter((suite) => suite !== undefined), ...(unwritten.length === 0 ? {} : { unwritten }) }
 }
 
-function* allTasks(sources: readonly LabSource[], request: RunLabsRequest): Generator<Task, undefined> {
+function* allTasks(sources: readonly LabSource[], request: RunLabsRequest): Generator<SuiteTask, undefined> {
   const untilOneFails = request.untilFail && request.repeat <= 1
-  const rounds = untilOneFails ? MOST_ROUNDS : request.repeat
+  const rounds = untilOneFails ? MAX_ROUNDS : request.repeat
   const of = untilOneFails ? null : rounds * sources.reduce((sum, { lab }) => sum + lab.runs.length, 0)
   for (let round = 1; round <= rounds; round++) {
     for (const source of sources) for (const labRun of source.lab.runs) yield { source, labRun, round, of }
@@ -109,7 +109,7 @@ function* allTasks(sources: readonly LabSource[], request: RunLabsRequest): Gene
 }
 
 async function runTask(
-  task: Task,
+  task: SuiteTask,
   request: RunLabsRequest,
   report: (event: RunEvent) => void,
   signal: AbortSignal,
@@ -119,20 +119,20 @@ async function runTask(
   const outcome = await runSuite({
     source,
     labRun,
-    run: { ...optionsOf(task, request), files: [...(request.within ?? []), resolve(source.file)] },
+    run: { ...runOptionsForLab(task, request), files: [...(request.within ?? []), resolve(source.file)] },
     round,
     answers: request.update ? 'rewrite' : 'compare',
     afterFailure: 'stop',
     signal,
     onBlock: (result) => report({ type: 'case-end', mode: labRun.mode, result }),
   })
-  const unkept = [...new Set([...outcome.unkept, ...tried(() => keepResult(outcome.result))])]
+  const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(outcome.result))])]
   report({ type: 'suite-end', result: outcome.result })
   return { ...outcome, unkept }
 }
 
-/** What cannot be written costs no verdict: why, or nothing. */
-function tried(write: () => void): readonly string[] {
+/** Returns a write error as a message instead of throwing it, so that it does not discard a verdict. */
+function collectWriteError(write: () => void): readonly string[] {
   try {
     write()
     return []
@@ -141,22 +141,22 @@ function tried(write: () => void): readonly string[] {
   }
 }
 
-/** A seed that nobody named is drawn anew for each round. Throws UsageError, naming the file. */
-export function optionsOf(
-  { source, labRun }: Pick<Task, 'source' | 'labRun'>,
+/** Without an explicit seed, each call draws a new one. Throws a UsageError that names the file. */
+export function runOptionsForLab(
+  { source, labRun }: Pick<SuiteTask, 'source' | 'labRun'>,
   { seed, patience, baseDir, holdFolders }: Pick<RunLabsRequest, 'seed' | 'patience' | 'baseDir' | 'holdFolders'>,
 ): RunOptions {
   const mode = findMode(labRun.mode)
   if (mode === null) throw new UsageError(`${source.file}: there is no mode ${labRun.mode}`)
   const given = seed === null ? labRun.given : [...labRun.given, { name: 'seed', value: seed }]
   try {
-    return { ...optionsFrom(mode, given), baseDir: baseDir ?? process.cwd(), patience, holdFolder: holdFolders }
+    return { ...optionsFromSettings(mode, given), baseDir: baseDir ?? process.cwd(), patience, holdFolder: holdFolders }
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${source.file}: ${error.message}`) : error
   }
 }
 
-/** Once, with the answers of all its modes: the line numbers are those of the file as it was read. */
-function rewrite({ file, text }: LabSource, answers: readonly GivenAnswer[]): void {
-  if (file !== '-' && updateAnswers(text, answers) !== text) changeText(file, text, (exact) => updateAnswers(exact, answers))
+/** Rewrites a file once with the answers from all its modes, because their line numbers refer to the original text. */
+function rewriteAnswers({ file, text }: LabSource, answers: readonly RecordedAnswer[]): void {
+  if (file !== '-' && updateAnswers(text, answers) !== text) editTextFile(file, text, (exact) => updateAnswers(exact, answers))
 }

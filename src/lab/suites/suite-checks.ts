@@ -1,21 +1,21 @@
-/** How a lab ends: everything back, and the store with it, every key read once more, then the mode's checks and the armed rules. */
+/** The checks at the end of a lab: recovery from all faults, live checks, history checkers, and the `always` rules. */
 import type { CheckResult } from '../../report/result.ts'
-import { checkOf } from '../judge/always.ts'
+import { alwaysResultToCheck } from '../judge/always.ts'
 import { checkTermination } from '../judge/termination.ts'
 import { checksInUse, runCheck } from '../judge/verdicts.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-types.ts'
 import type { Run } from '../run/run.ts'
-import { pause } from '../scope.ts'
+import { abortableDelay } from '../scope.ts'
 
-/** Each check may take so long, and so may the armed rules together: far more than any needs that comes to a verdict. */
-const LONGEST_MS = 180_000
+/** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
+const CHECK_TIMEOUT_MS = 180_000
 
 /**
- * `modeChecks` false (`checks: none`): only the armed rules are judged. Ends at once when `signal` aborts, with what was judged until then. `onCheck`
- * hears what is judged next, how many were, and of how many.
+ * With `modeChecks` false (`checks: none`), only the `always` rules are judged. If `signal` aborts, returns the results so far. `onCheck`
+ * reports progress before each check.
  */
-export async function checksOf(
+export async function runFinalChecks(
   lab: Lab,
   modeChecks: boolean,
   labRun: LabRun,
@@ -24,53 +24,53 @@ export async function checksOf(
 ): Promise<readonly CheckResult[]> {
   const results: CheckResult[] = []
   const { run } = lab
-  const longestMs = LONGEST_MS * run.options.patience
-  const judge = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
-    if (!signal.aborted) results.push(...((await within(longestMs, signal, work())) ?? [tooLate(name, longestMs)]))
+  const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience
+  const runWithTimeout = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
+    if (!signal.aborted) results.push(...((await withTimeout(timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]))
   }
   if (modeChecks) {
     if (run.load.running) await lab.typeAs('lab', 'load stop')
-    // What a known-bad variant does to health is its own affair, so where nothing is broken nobody waits for it.
-    const broken = run.chaos !== null || run.faults().length > 0
+    // A known-bad variant may never become healthy, so skip the termination check unless there are faults to undo.
+    const hasFaults = run.chaos !== null || run.faults().length > 0
     const checks = checksInUse(run)
     onCheck('termination', 0, 1 + checks.length)
-    if (run.options.bug === 'none' || broken) await judge('termination', async () => [await checkTermination(lab)])
-    else lab.session.callOffFaults()
-    const [ended] = results
-    // Before the history's checks, whose last reads mend copies. Where the lab's own damage keeps nodes away nobody can converge.
-    const live = ended?.verdict === 'invalid' && ended.passed ? [] : (run.mode.liveChecks ?? [])
+    if (run.options.bug === 'none' || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab)])
+    else lab.session.cancelScheduledFaults()
+    const [termination] = results
+    // Run live checks first, because the checkers' final reads trigger read repair. Skip them if the lab's own damage keeps nodes down.
+    const live = termination?.verdict === 'invalid' && termination.passed ? [] : (run.mode.liveChecks ?? [])
     const names = [...live.map((spec) => spec.name), ...checks]
     for (const [at, name] of names.entries()) {
       onCheck(name, 1 + at, 1 + names.length)
-      await judge(name, async () => {
+      await runWithTimeout(name, async () => {
         const verdict = await runCheck(run, name)
-        return [{ name, ...verdict, passed: verdict.verdict === (wantsViolation(lab.run, labRun, name) ? 'invalid' : 'valid') }]
+        return [{ name, ...verdict, passed: verdict.verdict === (expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid') }]
       })
     }
   }
-  await judge('always', async () => (await lab.always.finish({ patient: true })).map(checkOf))
+  await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
   return results
 }
 
-/** Null when the time is over, or `signal` aborts, before the work is done. */
-async function within<T>(ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {
+/** Resolves to null if the timeout expires or `signal` aborts first. */
+async function withTimeout<T>(ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {
   const done = new AbortController()
   try {
-    return await Promise.race([work, pause(ms, AbortSignal.any([signal, done.signal])).then(() => null)])
+    return await Promise.race([work, abortableDelay(ms, AbortSignal.any([signal, done.signal])).then(() => null)])
   } finally {
     done.abort()
   }
 }
 
-function tooLate(name: string, ms: number): CheckResult {
+function timedOutResult(name: string, ms: number): CheckResult {
   return { name, verdict: 'unknown', why: `no verdict within ${ms / 1000} s`, witness: [], operations: 0, open: 0, passed: false }
 }
 
 /**
- * A lab that expects the violation passes by it. What it expected before its last `reset` was said of another history; and that the
- * sound store was not there yet at some moment (`expect not converged`) says nothing against its end.
+ * Whether the lab expects this checker to find a violation. Only `expect not` after the last `reset` counts. For a live check it counts
+ * only with a known-bad variant, since a correct store may just not have converged yet.
  */
-export function wantsViolation({ options }: Run, { parts }: LabRun, checker: string): boolean {
+export function expectsViolation({ options }: Run, { parts }: LabRun, checker: string): boolean {
   const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
   const last = steps.slice(steps.findLastIndex(({ command }) => command.name === 'reset') + 1)
   return last.some(({ command }) => {

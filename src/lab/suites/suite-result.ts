@@ -1,34 +1,34 @@
-/** From a lab that was run, or played, to the result model. */
-import { countNobodys } from '../../history/earlier-writes.ts'
-import type { CheckResult, Cut, RibbonSpan, SuiteResult } from '../../report/result.ts'
-import { quoted } from '../../to-type.ts'
+/** Builds the `SuiteResult` of a lab that was run or played. */
+import { countSyntheticEvents } from '../../history/earlier-writes.ts'
+import type { CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import { shellQuote } from '../../to-type.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-types.ts'
 import type { RunOptions } from '../run-options.ts'
-import type { BlockDraft } from './block.ts'
+import type { BlockState } from './block.ts'
 import type { LabSource } from './lab-files.ts'
-import type { Witness } from './witness.ts'
+import type { IncidentCollector } from './witness.ts'
 
-export interface SuiteParts {
+export interface SuiteResultInput {
   readonly source: LabSource
   readonly labRun: LabRun
-  /** The cluster it ran on. */
+  /** The options of the cluster that the lab ran on. */
   readonly run: RunOptions
   readonly round: number
-  readonly blocks: readonly BlockDraft[]
-  readonly witness: Witness
+  readonly blocks: readonly BlockState[]
+  readonly witness: IncidentCollector
   readonly checks: readonly CheckResult[]
   readonly verdicts: SuiteResult['verdicts']
   readonly operations: SuiteResult['operations']
-  readonly ribbon: readonly RibbonSpan[]
-  readonly cut: Cut
+  readonly ribbon: readonly HealthSpan[]
+  readonly cut: EarlyEnd
   readonly folder: string | null
   readonly earlier?: readonly string[]
   readonly ms: number
 }
 
-export function suiteResult(parts: SuiteParts): SuiteResult {
-  const { source, labRun, run, round, blocks, witness, checks, verdicts, operations, ribbon, cut, folder, earlier = [], ms } = parts
+export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
+  const { source, labRun, run, round, blocks, witness, checks, verdicts, operations, ribbon, cut, folder, earlier = [], ms } = input
   const { file, lab } = source
   const { patience } = run
   return {
@@ -48,25 +48,25 @@ export function suiteResult(parts: SuiteParts): SuiteResult {
     incidents: witness.incidents,
     hostLoss: witness.hostLoss,
     cut,
-    reproduce: reproduction(file, String(run.seed), patience),
+    reproduce: reproductionCommand(file, String(run.seed), patience),
     folder,
     ...(earlier.length === 0 ? {} : { earlier }),
     ms,
   }
 }
 
-/** The command line that runs it again. */
-export function reproduction(file: string, seed: string, patience: number): string {
-  return `splitbrain run ${quoted(file)} --seed ${seed}${patience === 1 ? '' : ` --patience ${patience}`}`
+/** Returns the command line that reproduces the run. */
+export function reproductionCommand(file: string, seed: string, patience: number): string {
+  return `splitbrain run ${shellQuote(file)} --seed ${seed}${patience === 1 ? '' : ` --patience ${patience}`}`
 }
 
-/** Of people and loads since the last `reset`. */
-export function operationsOf({ run }: Pick<Lab, 'run'>): SuiteResult['operations'] {
+/** Counts the operations of users and loads since the last `reset`, by outcome. */
+export function operationCountsOf({ run }: Pick<Lab, 'run'>): SuiteResult['operations'] {
   const history = run.history.events()
-  const count = (type: 'ok' | 'fail' | 'info'): number => history.count(type) - countNobodys(history, type)
+  const count = (type: 'ok' | 'fail' | 'info'): number => history.count(type) - countSyntheticEvents(history, type)
   return { ok: count('ok'), fail: count('fail'), info: count('info') }
 }
 
-export function ribbonOf({ run }: Pick<Lab, 'run'>, fromNs: number): RibbonSpan[] {
-  return run.health.ribbon.since(fromNs, run.clock.nowNs()).map(({ state, fromNs, toNs }) => ({ state, ms: (toNs - fromNs) / 1e6 }))
+export function healthTimelineOf({ run }: Pick<Lab, 'run'>, fromNs: number): HealthSpan[] {
+  return run.health.timeline.since(fromNs, run.clock.nowNs()).map(({ state, fromNs, toNs }) => ({ state, ms: (toNs - fromNs) / 1e6 }))
 }

@@ -1,76 +1,79 @@
-/** One lab under one mode: a fresh cluster, block after block, then the checks. Fills the result model. */
+/** Runs one lab in one mode: opens a fresh cluster, runs the blocks in order, then the final checks. */
 
 import { RunClock } from '../../history/clock.ts'
 import { EnvironmentFailure } from '../../host/failure.ts'
-import type { CaseResult, CheckResult, Cut, RibbonSpan, SuiteResult } from '../../report/result.ts'
-import { untilReady } from '../execute/ready.ts'
+import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import { waitUntilReady } from '../execute/ready.ts'
 import { Lab } from '../lab.ts'
 import type { LabBlock, LabRun } from '../language/lab-types.ts'
-import type { GivenAnswer } from '../language/match.ts'
+import type { RecordedAnswer } from '../language/match.ts'
 import type { RunOptions } from '../run-options.ts'
-import { type AnswerRule, BlockDraft } from './block.ts'
-import { BlockRunner, breakBlock, tell } from './block-runner.ts'
-import { keepLabText } from './kept-results.ts'
+import { type AnswerRule, BlockState } from './block.ts'
+import { BlockRunner, emitBlockStatus, failBlockWithError } from './block-runner.ts'
+import { writeLabText } from './kept-results.ts'
 import type { LabSource } from './lab-files.ts'
-import { checksOf } from './suite-checks.ts'
-import { operationsOf, ribbonOf, suiteResult } from './suite-result.ts'
-import { Witness } from './witness.ts'
+import { runFinalChecks } from './suite-checks.ts'
+import { buildSuiteResult, healthTimelineOf, operationCountsOf } from './suite-result.ts'
+import { IncidentCollector } from './witness.ts'
 
 export interface SuiteOptions {
   readonly source: LabSource
   readonly labRun: LabRun
-  /** The cluster it runs on. */
+  /** The options of the cluster to open. */
   readonly run: RunOptions
   readonly round: number
   readonly answers: AnswerRule
-  /** `stop`: the first failure ends the lab. `next`: not that of a `todo` or `check`, so that a student's other blocks count too. */
+  /**
+   * With `stop`, the first failure ends the lab. With `next`, a failed `todo` or `check` block does not, so a student's other blocks still
+   * count.
+   */
   readonly afterFailure: 'stop' | 'next'
   readonly signal: AbortSignal
-  /** Asked of the cluster once it is ready, before the first block: why it will not do, or null. */
+  /** Called once the cluster is ready, before the first block. Returns why the cluster is unsuitable, or null. */
   readonly unfit?: (lab: Lab) => string | null
-  /** Tells of each block that is over, and of those that never began. */
+  /** Called for each finished block, and at the end for each block that never began. */
   readonly onBlock: (result: CaseResult) => void
 }
 
 export interface SuiteOutcome {
   readonly result: SuiteResult
-  /** What was answered, by line of the file. */
-  readonly answers: readonly GivenAnswer[]
-  /** When its cluster was ready, on the clock of the stalls; null if it never was. */
+  /** The answers that commands gave, each with its line in the file. */
+  readonly answers: readonly RecordedAnswer[]
+  /** The time at which the cluster became ready, on the same clock as the stalls; null if it never did. */
   readonly readyNs: number | null
-  /** Why the run folder lacks something, a line each. */
+  /** One message for each file that could not be written to the run folder. */
   readonly unkept: readonly string[]
 }
 
-/** Never rejects: what goes wrong stands in the result. */
+/** Never rejects: all failures are reported in the result. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteOutcome> {
-  return new Suite(options).run()
+  return new SuiteRunner(options).run()
 }
 
-const CUT_WORDS = { 'time-limit': 'the time limit', interrupted: 'ctrl-C' } as const
+const INTERRUPTION_LABELS = { 'time-limit': 'the time limit', interrupted: 'ctrl-C' } as const
 
-class Suite {
+class SuiteRunner {
   readonly #options: SuiteOptions
-  readonly #blocks: readonly BlockDraft[]
-  readonly #reported = new Set<BlockDraft>()
-  readonly #witness: Witness
+  readonly #blocks: readonly BlockState[]
+  readonly #reported = new Set<BlockState>()
+  readonly #incidents: IncidentCollector
   readonly #stopping = new AbortController()
-  /** Runs through every `reset`, with which a run's own clock starts again. */
+  /** A clock that continues across `reset`, unlike the run's own. */
   readonly #clock = new RunClock()
-  #cut: Cut = 'none'
+  #cut: EarlyEnd = 'none'
   #limit: NodeJS.Timeout | undefined
   #readyNs: number | null = null
-  /** The run folder that has the lab's text. */
+  /** The run folder to which the lab's text was last written. */
   #folder = ''
   #verdicts: SuiteResult['verdicts'] = []
   #operations: SuiteResult['operations'] = { ok: 0, fail: 0, info: 0 }
-  readonly #unkept: string[] = []
+  readonly #writeErrors: string[] = []
 
   constructor(options: SuiteOptions) {
     this.#options = options
-    this.#witness = new Witness(options.labRun, () => this.#clock.nowNs())
+    this.#incidents = new IncidentCollector(options.labRun, () => this.#clock.nowNs())
     const blocks = options.labRun.parts.filter((part): part is LabBlock => part.kind === 'lab')
-    this.#blocks = blocks.map((block) => new BlockDraft(options.source.file, block, options.answers))
+    this.#blocks = blocks.map((block) => new BlockState(options.source.file, block, options.answers))
   }
 
   async run(): Promise<SuiteOutcome> {
@@ -81,12 +84,12 @@ class Suite {
     signal.addEventListener('abort', interrupt, { once: true })
     if (signal.aborted) interrupt()
     const lab = await this.#open()
-    const { checks, ribbon } = lab === null ? { checks: [], ribbon: [] } : await this.#inLab(lab)
+    const { checks, ribbon } = lab === null ? { checks: [], ribbon: [] } : await this.#runInLab(lab)
     clearTimeout(this.#limit)
     signal.removeEventListener('abort', interrupt)
     for (const block of this.#blocks) this.#report(block)
     const result = this.#result(checks, ribbon, lab, performance.now() - startedMs)
-    return { result, answers: this.#blocks.flatMap((block) => block.answers), readyNs: this.#readyNs, unkept: this.#unkept }
+    return { result, answers: this.#blocks.flatMap((block) => block.answers), readyNs: this.#readyNs, unkept: this.#writeErrors }
   }
 
   async #open(): Promise<Lab | null> {
@@ -94,107 +97,107 @@ class Suite {
     try {
       return await Lab.open(this.#options.run)
     } catch (error) {
-      this.#blocks[0]?.broke('environment', error instanceof Error ? error.message : String(error))
+      this.#blocks[0]?.fail('environment', error instanceof Error ? error.message : String(error))
       return null
     }
   }
 
-  async #inLab(lab: Lab): Promise<{ readonly checks: readonly CheckResult[]; readonly ribbon: readonly RibbonSpan[] }> {
+  async #runInLab(lab: Lab): Promise<{ readonly checks: readonly CheckResult[]; readonly ribbon: readonly HealthSpan[] }> {
     let checks: readonly CheckResult[] = []
-    let ribbon: readonly RibbonSpan[] = []
-    this.#witness.attend(lab)
+    let ribbon: readonly HealthSpan[] = []
+    this.#incidents.subscribe(lab)
     try {
-      await untilReady(lab, this.#stopping.signal)
+      await waitUntilReady(lab, this.#stopping.signal)
       this.#readyNs = this.#clock.nowNs()
       const unfit = this.#options.unfit?.(lab) ?? null
       if (unfit !== null) throw new EnvironmentFailure(unfit)
       const startNs = lab.run.clock.nowNs()
       lab.session.ribbonNs = startNs
-      const runner = this.#runner(lab)
+      const runner = this.#createRunner(lab)
       for (const block of this.#blocks) {
-        if (!this.#goesOn || this.#moot(block)) continue
-        await this.#keepText(lab)
-        await runner.run(block, () => this.#goesOn)
+        if (!this.#shouldContinue || this.#checksFailedTodo(block)) continue
+        await this.#storeLabText(lab)
+        await runner.run(block, () => this.#shouldContinue)
       }
       await runner.settle()
-      // It is the time of the blocks; what they left behind is judged in a time of its own.
+      // The time limit covers only the blocks; the final checks have their own timeouts.
       clearTimeout(this.#limit)
-      await this.#keepText(lab)
-      for (const block of this.#blocks) if (!block.begun) tell(lab, block, 'skipped')
-      ribbon = ribbonOf(lab, startNs)
-      this.#verdicts = this.#witness.verdicts
-      this.#operations = operationsOf(lab)
+      await this.#storeLabText(lab)
+      for (const block of this.#blocks) if (!block.begun) emitBlockStatus(lab, block, 'skipped')
+      ribbon = healthTimelineOf(lab, startNs)
+      this.#verdicts = this.#incidents.verdicts
+      this.#operations = operationCountsOf(lab)
       const { signal, source, labRun } = this.#options
       if (!lab.resetting && !signal.aborted) {
-        const judged = await checksOf(lab, source.lab.checks, labRun, signal)
-        if (!signal.aborted) checks = judged
-        await lab.run.lookAtHost()
+        const finalChecks = await runFinalChecks(lab, source.lab.checks, labRun, signal)
+        if (!signal.aborted) checks = finalChecks
+        await lab.run.pollHost()
       }
       if (signal.aborted) lab.always.close()
     } catch (error) {
-      breakBlock(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
+      failBlockWithError(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
     }
-    await this.#kept(() => lab.close()).catch((error: unknown) => breakBlock(this.#blocks.at(-1), error))
+    await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
     return { checks, ribbon }
   }
 
-  /** A disk that refuses to keep what happened changes nothing of what was judged. */
-  async #kept(keep: () => void | Promise<void>): Promise<void> {
+  /** Records a failed write to the run folder without changing any verdict. */
+  async #tolerateWriteError(write: () => void | Promise<void>): Promise<void> {
     try {
-      await keep()
+      await write()
     } catch (error) {
       if (!(error instanceof EnvironmentFailure)) throw error
-      this.#unkept.push(error.message)
+      this.#writeErrors.push(error.message)
     }
   }
 
-  /** A reset brings a folder of its own. */
-  async #keepText({ folder }: Lab): Promise<void> {
-    if (folder !== this.#folder) await this.#kept(() => keepLabText(folder, this.#options.source.text))
+  /** Each `reset` creates a new run folder, which needs its own copy of the text. */
+  async #storeLabText({ folder }: Lab): Promise<void> {
+    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, this.#options.source.text))
     this.#folder = folder
   }
 
-  #runner(lab: Lab): BlockRunner {
+  #createRunner(lab: Lab): BlockRunner {
     return new BlockRunner({
       lab,
       signal: this.#stopping.signal,
       nowNs: () => this.#clock.nowNs(),
-      cut: () => (this.#cut === 'none' ? null : CUT_WORDS[this.#cut]),
+      cut: () => (this.#cut === 'none' ? null : INTERRUPTION_LABELS[this.#cut]),
       onOver: (block) => this.#report(block),
     })
   }
 
-  get #goesOn(): boolean {
-    return !this.#stopping.signal.aborted && !this.#blocks.some((block) => block.wrong && !this.#forgiven(block))
+  get #shouldContinue(): boolean {
+    return !this.#stopping.signal.aborted && !this.#blocks.some((block) => block.wrong && !this.#isFailureTolerated(block))
   }
 
-  #forgiven({ block, broken }: BlockDraft): boolean {
+  #isFailureTolerated({ block, broken }: BlockState): boolean {
     return this.#options.afterFailure === 'next' && block.role.kind !== 'steps' && !broken
   }
 
-  /** A check of a todo that failed has nothing to judge. */
-  #moot({ block: { role } }: BlockDraft): boolean {
+  /** A `check` block is skipped if its `todo` block failed. */
+  #checksFailedTodo({ block: { role } }: BlockState): boolean {
     if (role.kind !== 'check') return false
     return this.#blocks.some(({ block, wrong }) => wrong && block.role.kind === 'todo' && block.role.name === role.name)
   }
 
-  #report(block: BlockDraft): void {
+  #report(block: BlockState): void {
     if (this.#reported.has(block)) return
     this.#reported.add(block)
-    this.#options.onBlock(block.result(this.#witness.stalls))
+    this.#options.onBlock(block.result(this.#incidents.stalls))
   }
 
-  #stop(cut: Exclude<Cut, 'none'>): void {
-    // Whoever presses ctrl-C after the limit still interrupts.
+  #stop(cut: Exclude<EarlyEnd, 'none'>): void {
+    // Ctrl-C takes precedence over an expired time limit.
     if (this.#cut === 'none' || cut === 'interrupted') this.#cut = cut
     this.#stopping.abort()
   }
 
-  #result(checks: readonly CheckResult[], ribbon: readonly RibbonSpan[], lab: Lab | null, ms: number): SuiteResult {
-    return suiteResult({
+  #result(checks: readonly CheckResult[], ribbon: readonly HealthSpan[], lab: Lab | null, ms: number): SuiteResult {
+    return buildSuiteResult({
       ...this.#options,
       blocks: this.#blocks,
-      witness: this.#witness,
+      witness: this.#incidents,
       checks,
       verdicts: this.#verdicts,
       operations: this.#operations,

@@ -1,4 +1,4 @@
-/** One process that decides: what it decides is on its own disk before anybody hears of it. */
+/** A controller that runs as a single process. Each decision is fsynced to its own disk before it is announced. */
 import { unreachable } from '../../machine/assert.ts'
 import { decodeList, encode } from '../../machine/codec.ts'
 import {
@@ -11,51 +11,51 @@ import {
   type Output,
   type StepInput,
 } from '../../machine/contract.ts'
-import type { Decider, Keeper, MakeDecider } from './decider.ts'
+import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './decider.ts'
 
-export class Alone implements Machine, Keeper {
-  readonly #decider: Decider
-  /** A known-bad variant: it tells before the disk has it. */
-  readonly #isHasty: boolean
+export class SingleController implements Machine, ControllerHost {
+  readonly #logic: ControllerLogic
+  /** Known-bad variant: announce a decision before it is durable. */
+  readonly #sendsBeforeSync: boolean
   #position = 0
   #durable = 0
   #output: Output = emptyOutput()
 
-  constructor(make: MakeDecider, isHasty: boolean) {
-    this.#decider = make(this)
-    this.#isHasty = isHasty
+  constructor(createLogic: ControllerLogicFactory, sendsBeforeSync: boolean) {
+    this.#logic = createLogic(this)
+    this.#sendsBeforeSync = sendsBeforeSync
   }
 
   step({ nowUs, inputs }: StepInput): Output {
-    this.#decider.at(nowUs)
-    for (const input of inputs) this.#take(input)
-    this.#decider.decide()
-    const done = this.#output
+    this.#logic.setTime(nowUs)
+    for (const input of inputs) this.#handleInput(input)
+    this.#logic.decide()
+    const output = this.#output
     this.#output = emptyOutput()
-    done.deadlineUs = this.#decider.deadlineUs
-    return done
+    output.deadlineUs = this.#logic.deadlineUs
+    return output
   }
 
   inspect({ what }: InspectQuery): unknown {
-    return what === 'status' ? this.#decider.status : null
+    return what === 'status' ? this.#logic.status : null
   }
 
-  #take(input: Input): void {
+  #handleInput(input: Input): void {
     switch (input.kind) {
       case 'start':
         this.#start(input)
         return
       case 'message':
-        this.#decider.receive(input.from, input.message)
+        this.#logic.receive(input.from, input.message)
         return
       case 'stored':
         this.#durable = Math.max(this.#durable, input.upTo)
-        // Only the newest counts.
+        // Each record holds the full state, so only the newest is needed.
         if (input.upTo > 1) this.#output.compact.push({ stream: 'log', upTo: input.upTo - 1 })
         return
       case 'control':
-        if (input.control.type === 'set') this.#decider.set(input.control.name, input.control.value)
-        if (input.control.type === 'nodes') this.#decider.meet?.(input.control.nodes)
+        if (input.control.type === 'set') this.#logic.set(input.control.name, input.control.value)
+        if (input.control.type === 'nodes') this.#logic.updateNodes?.(input.control.nodes)
         return
       case 'tick':
         return
@@ -65,23 +65,23 @@ export class Alone implements Machine, Keeper {
   }
 
   #start({ log, lostDisk }: Extract<Input, { kind: 'start' }>): void {
-    const newest = log.map(readKept).findLast((text) => text !== null) ?? null
+    const newest = log.map(decodeStateRecord).findLast((text) => text !== null) ?? null
     this.#position = log.length
     this.#durable = log.length
-    this.#decider.begin(newest, lostDisk && newest === null)
+    this.#logic.activate(newest, lostDisk && newest === null)
   }
 
-  keep(text: string): void {
+  persist(text: string): void {
     this.#output.store.push({ stream: 'log', bytes: encode(['kept', text]) })
     this.#position++
   }
 
-  get isSafe(): boolean {
+  get isDurable(): boolean {
     return this.#position <= this.#durable
   }
 
-  tell(to: EndpointId, message: Message): void {
-    if (this.isSafe || this.#isHasty) this.#output.send.push({ to, message })
+  sendWhenDurable(to: EndpointId, message: Message): void {
+    if (this.isDurable || this.#sendsBeforeSync) this.#output.send.push({ to, message })
     else this.#output.sendAfter.push({ to, message, stream: 'log', upTo: this.#position })
   }
 
@@ -90,8 +90,8 @@ export class Alone implements Machine, Keeper {
   }
 }
 
-/** Null for bytes that are no such record. */
-function readKept(bytes: Uint8Array): string | null {
+/** Returns null if the bytes are not a controller state record. */
+function decodeStateRecord(bytes: Uint8Array): string | null {
   const [name, text] = decodeList(bytes) ?? []
   return name === 'kept' && typeof text === 'string' ? text : null
 }

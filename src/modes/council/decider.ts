@@ -1,35 +1,38 @@
 /**
- * A process beside the nodes that decides something for all: who is the primary, which group has which part. What it decides is kept before anybody
- * hears of it, on its own disk (alone.ts) or in a log that two of three have (on-raft.ts).
+ * The interfaces of a controller: a helper process that makes cluster-wide decisions, such as choosing the primary or assigning shards.
+ * Decisions are made durable before they are announced, on one disk (single-controller.ts) or in a Raft log (replicated-controller.ts).
  */
 import type { EndpointId, Message } from '../../machine/contract.ts'
 
-export interface Keeper {
-  /** In the place of what was kept before. */
-  keep(text: string): void
-  /** Whether a crash now would take nothing of what was kept so far. */
-  readonly isSafe: boolean
-  /** Leaves once everything that was kept so far is safe. `asDecider`: and only if nobody else decides by then. */
-  tell(to: EndpointId, message: Message, asDecider: boolean): void
+export interface ControllerHost {
+  /** Replaces the persisted state. */
+  persist(state: string): void
+  /** Whether everything persisted so far would survive a crash. */
+  readonly isDurable: boolean
+  /** Sends once all persisted state is durable. With `confirmLeadership`, only if this controller is still the active one by then. */
+  sendWhenDurable(to: EndpointId, message: Message, confirmLeadership: boolean): void
   emit(type: string, fields: Readonly<Record<string, unknown>>): void
 }
 
-export interface Decider {
-  /** Each step begins with it. */
-  at(nowUs: number): void
-  /** From now on it decides, from what was kept last; null: nothing was. `forgot`: the disk that had it is gone. */
-  begin(kept: string | null, forgot: boolean): void
+export interface ControllerLogic {
+  /** Called at the start of each step. */
+  setTime(nowUs: number): void
+  /**
+   * Makes this the active controller. `savedState` is null if nothing was persisted; `lostDisk` means that the state was lost with its
+   * disk.
+   */
+  activate(savedState: string | null, lostDisk: boolean): void
   receive(from: EndpointId, raw: unknown): void
-  /** Once in each step. */
+  /** Called once per step while this controller is active. */
   decide(): void
-  /** When it wants the next one. */
+  /** When the controller needs its next step. */
   readonly deadlineUs: number
   readonly status: unknown
-  /** While another one decides: what is known from what was kept last. */
-  standby(kept: string | null): unknown
+  /** The status to report while another replica is active, derived from the last persisted state. */
+  standbyStatus(savedState: string | null): unknown
   set(name: string, value: string): void
-  /** The nodes of the cluster have changed (`HelperKind.followsNodes`). */
-  meet?(nodes: readonly EndpointId[]): void
+  /** Called when the cluster's node list changes, for helpers that subscribe to it. */
+  updateNodes?(nodes: readonly EndpointId[]): void
 }
 
-export type MakeDecider = (keeper: Keeper) => Decider
+export type ControllerLogicFactory = (host: ControllerHost) => ControllerLogic

@@ -1,62 +1,62 @@
 /**
- * One that lost its disk does not vote until the others have taken it in anew. If all have lost theirs, nobody is left to do that. Then they begin as if
- * there had never been any of them, which is right only if they were without their disks all at one time.
+ * Re-bootstraps a replicated controller after all replicas have lost their disks. A wiped replica cannot vote until the others readmit it,
+ * so a fully wiped group has to start from scratch. That is safe only if all were without a disk at the same time.
  *
- * Each tells the others in which life it lost its disk, and what it has heard from them. Who reads its own loss in the words of another one knows that
- * this one was without its disk at a time when it had lost its own already. Neither can have been taken in since, as that needs two that remember. Once
- * it has read that from all others, nobody remembers anything.
+ * Each replica announces the incarnation in which it lost its disk, and echoes the losses it has received. A replica that sees its own loss
+ * echoed by a peer knows that both were wiped at once. Neither can have been readmitted since, as that takes two intact replicas. Once all
+ * peers have echoed its loss, no state survives anywhere.
  */
 import type { EndpointId, Message } from '../../machine/contract.ts'
 
-export interface Loss extends Message {
+export interface DiskLossNotice extends Message {
   readonly type: 'council-lost'
   readonly lostIn: number
   readonly heard: readonly (readonly [EndpointId, number])[]
-  /** It is without its disk still. False: it only answers one that is. */
+  /** True if the sender is still wiped and wants a reply; false if this notice is a reply. */
   readonly asks: boolean
 }
 
-export class Founding {
+export class Rebootstrap {
   readonly #id: EndpointId
   readonly #others: readonly EndpointId[]
-  readonly #heard = new Map<EndpointId, number>()
-  /** They read of its loss before they said this. */
-  readonly #sure = new Set<EndpointId>()
-  /** What it said when it began anew: those that have not heard it yet still need it. */
-  #last: Loss | null = null
+  readonly #peerLosses = new Map<EndpointId, number>()
+  /** Peers that have echoed this replica's own disk loss. */
+  readonly #confirmedPeers = new Set<EndpointId>()
+  /** The notice as of the re-bootstrap, kept for peers that have not received it yet. */
+  #finalNotice: DiskLossNotice | null = null
 
   constructor(id: EndpointId, helpers: readonly EndpointId[]) {
     this.#id = id
     this.#others = helpers.filter((other) => other !== id)
   }
 
-  /** `lostIn`: the life in which the disk was lost; 0: it remembers. Null: there is nothing to say. */
-  words(lostIn: number): Loss | null {
-    return lostIn === 0 ? this.#last : { type: 'council-lost', lostIn, heard: [...this.#heard], asks: true }
+  /** Returns the notice to broadcast, or null. `lostIn` is the incarnation in which the disk was lost, or 0 if it is intact. */
+  notice(lostIn: number): DiskLossNotice | null {
+    return lostIn === 0 ? this.#finalNotice : { type: 'council-lost', lostIn, heard: [...this.#peerLosses], asks: true }
   }
 
   /**
-   * The answer of a member that has its disk to one that lost it. `isBlank`: it has no entry and no vote, so it remembers as little as one without a
-   * disk. That is so after it began anew and restarted before the others had heard of it; they would otherwise wait for ever.
+   * Returns an intact replica's reply to a wiped one. `isBlank` means no entry and no vote, which is as good as wiped. That happens if a
+   * replica re-bootstraps and restarts before its peers learn of it; without this reply they would wait forever.
    */
-  answer(to: EndpointId, { lostIn }: Loss, isBlank: boolean): Loss | null {
-    return isBlank ? { type: 'council-lost', lostIn: 0, heard: [[to, lostIn]], asks: false } : this.#last
+  replyTo(to: EndpointId, { lostIn }: DiskLossNotice, isBlank: boolean): DiskLossNotice | null {
+    return isBlank ? { type: 'council-lost', lostIn: 0, heard: [[to, lostIn]], asks: false } : this.#finalNotice
   }
 
-  /** True: all have lost their disks, and it may begin anew. */
-  hear(from: EndpointId, { lostIn, heard }: Loss, ownLoss: number): boolean {
-    if (ownLoss === 0 || !this.#others.includes(from)) return false
-    this.#heard.set(from, Math.max(lostIn, this.#heard.get(from) ?? 0))
-    if (heard.some(([id, life]) => id === this.#id && life === ownLoss)) this.#sure.add(from)
-    if (this.#sure.size < this.#others.length) return false
-    this.#last = { type: 'council-lost', lostIn: ownLoss, heard: [...this.#heard], asks: false }
+  /** Returns true once all replicas are known to be wiped, so that this one may re-bootstrap. */
+  receive(from: EndpointId, { lostIn, heard }: DiskLossNotice, ownLostIn: number): boolean {
+    if (ownLostIn === 0 || !this.#others.includes(from)) return false
+    this.#peerLosses.set(from, Math.max(lostIn, this.#peerLosses.get(from) ?? 0))
+    if (heard.some(([id, incarnation]) => id === this.#id && incarnation === ownLostIn)) this.#confirmedPeers.add(from)
+    if (this.#confirmedPeers.size < this.#others.length) return false
+    this.#finalNotice = { type: 'council-lost', lostIn: ownLostIn, heard: [...this.#peerLosses], asks: false }
     return true
   }
 }
 
-export function readLoss(raw: unknown): Loss | null {
-  const { type, lostIn, heard, asks } = (raw ?? {}) as Partial<Loss>
+export function parseDiskLossNotice(raw: unknown): DiskLossNotice | null {
+  const { type, lostIn, heard, asks } = (raw ?? {}) as Partial<DiskLossNotice>
   const isPair = (pair: unknown): boolean => Array.isArray(pair) && typeof pair[0] === 'string' && Number.isSafeInteger(pair[1])
   if (type !== 'council-lost' || typeof asks !== 'boolean' || !Number.isSafeInteger(lostIn)) return null
-  return Array.isArray(heard) && heard.every(isPair) ? (raw as Loss) : null
+  return Array.isArray(heard) && heard.every(isPair) ? (raw as DiskLossNotice) : null
 }

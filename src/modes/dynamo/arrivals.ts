@@ -1,183 +1,202 @@
 /**
- * Partitions that are not whole at a node, since the map has changed or its disk was lost: who may have what is missing, and when that
- * is enough to be counted again. Pure.
+ * Pure bookkeeping for partitions that a node holds incompletely after a ring change or a disk loss: which nodes may have the missing data,
+ * and when the node may count towards a read quorum again.
  *
- * A read of R homes must see every write that more than N - R homes acknowledged. A home that comes back empty may have been one of them,
- * so it counts towards such a read once it has merged R others: any R of them meet the rest of every such write. With N=3 and R=2 that is
- * both of the others; one alone may be the very home that the write had missed. Who had the same map meanwhile is in witnesses.ts.
+ * A read of R replicas must see every write that more than N - R replicas acknowledged. A replica that comes back empty may have been one
+ * of them, so it counts only after it has merged R other replicas, which intersect every such write. With N=3 and R=2 it needs both others:
+ * a single one may be the replica that missed the write. See also map-witnesses.ts.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { readCount, readEndpoint, readList, readPair, readText } from '../shape.ts'
-import type { WholeRing } from './ring/build.ts'
+import type { PartitionedRing } from './ring/build.ts'
 
-/** One partition that is not whole here. */
-export interface Arrival {
-  /** Nodes that may have what is missing. Those that keep it no more come first. */
+/** A partition of which this node may lack data. */
+export interface IncompletePartition {
+  /** Nodes that may have the missing data, former replicas first. */
   readonly sources: readonly EndpointId[]
   /**
-   * Sources of which all that they had is here, each with the largest R it counted for itself at that time. 0: it was not whole either, or
-   * it is gone for good.
+   * Sources whose data has been fully merged, each with the largest R that it counted towards at that time. The value is 0 if the source
+   * was incomplete too, or was given up.
    */
   readonly merged: ReadonlyMap<EndpointId, number>
   /**
-   * Sources of which each may answer a read in the place of this node: they were homes until it became one, or are homes beside it. Who
-   * kept the partition under an even older map may have missed what was written between the two.
+   * Sources that may answer a read instead of this node: its fellow replicas, or the replicas just before it became one. Replicas of an
+   * even older ring are excluded, because they may have missed later writes.
    */
-  readonly inPlace: readonly EndpointId[]
+  readonly substitutes: readonly EndpointId[]
 }
 
-/** By the partition's name. */
-export type Arrivals = ReadonlyMap<string, Arrival>
+/** Incomplete partitions by partition name. */
+export type IncompletePartitions = ReadonlyMap<string, IncompletePartition>
 
-const MOST_PARTITIONS = 16_384
-const MOST_SOURCES = 256
-const NOBODY: Arrival['merged'] = new Map()
+const MAX_PARTITIONS = 16_384
+const MAX_SOURCES = 256
+const NONE_MERGED: IncompletePartition['merged'] = new Map()
 
-/** Of whom nothing has come yet. */
-export function missing({ sources, merged }: Arrival): readonly EndpointId[] {
+export function unmergedSources({ sources, merged }: IncompletePartition): readonly EndpointId[] {
   return sources.filter((node) => !merged.has(node))
 }
 
-/** The largest R such that R of the sources are merged that counted for R themselves; 0: it counts towards no read. */
-export function countsUpTo({ merged, inPlace }: Arrival): number {
-  const counted = inPlace.flatMap((node) => merged.get(node) ?? []).sort((a, b) => b - a)
-  const short = counted.findIndex((most, i) => most < i + 1)
+/** Returns the largest R such that R merged sources each counted towards R themselves, or 0 if the node counts towards no read. */
+export function maxReadQuorumOf({ merged, substitutes }: IncompletePartition): number {
+  const counted = substitutes.flatMap((node) => merged.get(node) ?? []).sort((a, b) => b - a)
+  const short = counted.findIndex((maxR, i) => maxR < i + 1)
   return short < 0 ? counted.length : short
 }
 
-/** All that one whole source had is here. That is enough for a sloppy read, which counts stand-ins that need not have had anything. */
-export function hasMetOne({ merged }: Arrival): boolean {
-  return [...merged.values()].some((most) => most > 0)
+/** Whether one complete source has been merged. That suffices for a sloppy read, which also counts fallback nodes without any data. */
+export function hasMergedCompleteSource({ merged }: IncompletePartition): boolean {
+  return [...merged.values()].some((maxR) => maxR > 0)
 }
 
-/** Every source was asked, and none of them was whole. */
-export function isWithNobody(arrival: Arrival): boolean {
-  return missing(arrival).length === 0 && !hasMetOne(arrival)
+/** Whether every source has been merged and none of them was complete. */
+export function hasNoCompleteSource(entry: IncompletePartition): boolean {
+  return unmergedSources(entry).length === 0 && !hasMergedCompleteSource(entry)
 }
 
 /**
- * What is not whole at `id` under the new map. A partition that was none of its own before has to come; one that had not arrived yet
- * still has; and what lay in several partitions (strategy 1) comes from the keepers of each.
+ * Returns the partitions that node `id` holds incompletely under the new ring: those it newly replicates, and those that were incomplete
+ * before. A partition that spans several old ones (strategy 1) needs the replicas of each.
  */
-export function arrivalsAfter(id: EndpointId, before: WholeRing, now: WholeRing, arriving: Arrivals): Arrivals {
-  const found = new Map<string, Arrival>()
+export function incompleteAfterRingChange(
+  id: EndpointId,
+  before: PartitionedRing,
+  after: PartitionedRing,
+  incomplete: IncompletePartitions,
+): IncompletePartitions {
+  const found = new Map<string, IncompletePartition>()
   if (before.members.length === 0) return found
-  for (let partition = 0; partition < now.partitions; partition++) {
-    const isHome = now.homes(partition).includes(id)
-    /** Up to which R each source counted when it was merged, the least of all parts; null: something of it has still to come. */
+  for (let partition = 0; partition < after.partitions; partition++) {
+    const isReplica = after.replicasOf(partition).includes(id)
+    /** The R that each source counted towards when merged (minimum over the old partitions), or null if it is not fully merged. */
     const sources = new Map<EndpointId, number | null>()
-    /** Who may answer for every part of it. Null: nothing of it has to come. */
-    let inPlace = null as readonly EndpointId[] | null
-    const add = (node: EndpointId, most: number | null): void => {
-      const known = sources.get(node)
-      if (node !== id) sources.set(node, known === undefined ? most : known === null || most === null ? null : Math.min(known, most))
+    /** Nodes that may answer for every overlapping old partition, or null if no data is missing. */
+    let substitutes = null as readonly EndpointId[] | null
+    const add = (node: EndpointId, maxR: number | null): void => {
+      const previous = sources.get(node)
+      if (node !== id)
+        sources.set(node, previous === undefined ? maxR : previous === null || maxR === null ? null : Math.min(previous, maxR))
     }
-    for (const old of overlapping(before, now, partition)) {
-      const arrival = arriving.get(before.nameOf(old))
-      // Also who keeps it no longer must be able to tell that it never had it whole.
-      for (const node of arrival?.sources ?? []) add(node, arrival?.merged.get(node) ?? null)
-      const homes = before.homes(old)
-      const isNew = isHome && !homes.includes(id)
-      if (isNew) for (const node of homes) add(node, null)
-      const able = isNew ? homes : arrival?.inPlace
-      if (able !== undefined) inPlace = inPlace?.filter((node) => able.includes(node)) ?? able
+    for (const old of overlappingPartitions(before, after, partition)) {
+      const entry = incomplete.get(before.nameOf(old))
+      // A node that is no longer a replica must also remember that its data was incomplete.
+      for (const node of entry?.sources ?? []) add(node, entry?.merged.get(node) ?? null)
+      const replicas = before.replicasOf(old)
+      const isNew = isReplica && !replicas.includes(id)
+      if (isNew) for (const node of replicas) add(node, null)
+      const eligible = isNew ? replicas : entry?.substitutes
+      if (eligible !== undefined) substitutes = substitutes?.filter((node) => eligible.includes(node)) ?? eligible
     }
     if (sources.size === 0) continue
-    const arrival = arrivalOf(sources, inPlace ?? [], now.homes(partition))
-    if (missing(arrival).length > 0 || isWithNobody(arrival)) found.set(now.nameOf(partition), arrival)
+    const entry = toIncompletePartition(sources, substitutes ?? [], after.replicasOf(partition))
+    if (unmergedSources(entry).length > 0 || hasNoCompleteSource(entry)) found.set(after.nameOf(partition), entry)
   }
   return found
 }
 
-/** All of it is with these, who are its homes, and nothing is here. */
-export function keptBy(homes: readonly EndpointId[]): Arrival {
-  return { sources: homes, merged: NOBODY, inPlace: homes }
+/** Describes a partition whose data is entirely on the given replicas, with nothing on this node. */
+export function heldOnlyBy(replicas: readonly EndpointId[]): IncompletePartition {
+  return { sources: replicas, merged: NONE_MERGED, substitutes: replicas }
 }
 
 /**
- * All that `id` is no home of, for a node that has skipped a map. Say n1 and n2 leave at the same time. A partition goes from n1 to n2 by the map
- * without n1, and on to n3 by the map without both. n3 asks n2, which heard of its own leave first and so never was a home. If n2 did not say
- * that n1 has it, n3 would take nothing for all there is.
+ * Marks all partitions that `id` does not replicate as incomplete, for a node that skipped a version of the ring. Example: n1 and n2 leave
+ * concurrently, so a partition moves from n1 to n2 and on to n3. If n2 saw its own leave first, it never was a replica. It must refer n3 to
+ * n1, or n3 would conclude that the partition is empty.
  */
-export function keptElsewhere(id: EndpointId, ring: WholeRing): Arrivals {
-  const found = new Map<string, Arrival>()
+export function unownedPartitions(id: EndpointId, ring: PartitionedRing): IncompletePartitions {
+  const found = new Map<string, IncompletePartition>()
   for (let partition = 0; partition < ring.partitions; partition++) {
-    const sources = ring.homes(partition)
-    if (!sources.includes(id)) found.set(ring.nameOf(partition), { sources, merged: NOBODY, inPlace: [] })
+    const sources = ring.replicasOf(partition)
+    if (!sources.includes(id)) found.set(ring.nameOf(partition), { sources, merged: NONE_MERGED, substitutes: [] })
   }
   return found
 }
 
-/** What is not whole at a node whose disk is gone: everything, also what it was a home of before. Its homes have it, and perhaps those by `earlier` maps. */
-export function arrivalsAfterLoss(id: EndpointId, ring: WholeRing, earlier: readonly WholeRing[] = []): Arrivals {
-  const found = new Map<string, Arrival>()
+/**
+ * Marks every partition as incomplete after a disk loss, including those the node replicated in the past. The sources are the current
+ * replicas and the replicas under the `earlier` rings.
+ */
+export function incompleteAfterDiskLoss(
+  id: EndpointId,
+  ring: PartitionedRing,
+  earlier: readonly PartitionedRing[] = [],
+): IncompletePartitions {
+  const found = new Map<string, IncompletePartition>()
   for (let partition = 0; partition < ring.partitions; partition++) {
-    const homes = ring.homes(partition).filter((node) => node !== id)
-    const former = earlier.flatMap((old) => overlapping(old, ring, partition).flatMap((part) => old.homes(part)))
-    const sources = [...new Set([...former, ...homes])].filter((node) => node !== id)
-    if (sources.length > 0) found.set(ring.nameOf(partition), { ...keptBy(homes), sources })
+    const replicas = ring.replicasOf(partition).filter((node) => node !== id)
+    const former = earlier.flatMap((old) => overlappingPartitions(old, ring, partition).flatMap((part) => old.replicasOf(part)))
+    const sources = [...new Set([...former, ...replicas])].filter((node) => node !== id)
+    if (sources.length > 0) found.set(ring.nameOf(partition), { ...heldOnlyBy(replicas), sources })
   }
   return found
 }
 
-/** Whether a node that lost its disk has had nothing back yet: the map that it knows may be the founders', long out of date. */
-export function hasNothing(id: EndpointId, ring: WholeRing, arriving: Arrivals): boolean {
+/** Whether a node that lost its disk has not recovered any partition yet. Its membership map may then be the outdated initial one. */
+export function hasRecoveredNothing(id: EndpointId, ring: PartitionedRing, incomplete: IncompletePartitions): boolean {
   const shared = Array.from({ length: ring.partitions }, (_, partition) => partition).filter((partition) => {
-    const homes = ring.homes(partition)
-    return homes.length > 1 && homes.includes(id)
+    const replicas = ring.replicasOf(partition)
+    return replicas.length > 1 && replicas.includes(id)
   })
-  return ring.members.length === 0 || (shared.length > 0 && shared.every((partition) => arriving.has(ring.nameOf(partition))))
+  return ring.members.length === 0 || (shared.length > 0 && shared.every((partition) => incomplete.has(ring.nameOf(partition))))
 }
 
-function arrivalOf(found: ReadonlyMap<EndpointId, number | null>, able: readonly EndpointId[], homes: readonly EndpointId[]): Arrival {
+function toIncompletePartition(
+  found: ReadonlyMap<EndpointId, number | null>,
+  eligible: readonly EndpointId[],
+  replicas: readonly EndpointId[],
+): IncompletePartition {
   const nodes = [...found.keys()]
-  const sources = [...nodes.filter((node) => !homes.includes(node)), ...nodes.filter((node) => homes.includes(node))]
+  const sources = [...nodes.filter((node) => !replicas.includes(node)), ...nodes.filter((node) => replicas.includes(node))]
   return {
     sources,
-    inPlace: sources.filter((node) => able.includes(node)),
-    merged: new Map([...found].flatMap(([node, most]): [EndpointId, number][] => (most === null ? [] : [[node, most]]))),
+    substitutes: sources.filter((node) => eligible.includes(node)),
+    merged: new Map([...found].flatMap(([node, maxR]): [EndpointId, number][] => (maxR === null ? [] : [[node, maxR]]))),
   }
 }
 
-/** The partitions of the ring before that hold a part of this one. */
-function overlapping(before: WholeRing, now: WholeRing, partition: number): readonly number[] {
-  if (before.partitions === now.partitions && before.nameOf(partition) === now.nameOf(partition)) return [partition]
-  const end = now.endOf(partition)
-  const start = now.endOf((partition + now.partitions - 1) % now.partitions)
-  const whole = now.partitions === 1
+/** Returns the partitions of the old ring that overlap `partition` of the new ring. */
+function overlappingPartitions(before: PartitionedRing, after: PartitionedRing, partition: number): readonly number[] {
+  if (before.partitions === after.partitions && before.nameOf(partition) === after.nameOf(partition)) return [partition]
+  const end = after.endOf(partition)
+  const start = after.endOf((partition + after.partitions - 1) % after.partitions)
+  const spansRing = after.partitions === 1
   const found: number[] = []
   for (let old = 0; old < before.partitions; old++) {
     const oldEnd = before.endOf(old)
     const oldStart = before.endOf((old + before.partitions - 1) % before.partitions)
-    // Two arcs (a, b] meet if either holds the end of the other.
-    if (whole || before.partitions === 1 || isWithin(oldEnd, start, end) || isWithin(end, oldStart, oldEnd)) found.push(old)
+    // Two arcs (a, b] overlap if either contains the end of the other.
+    if (spansRing || before.partitions === 1 || isWithin(oldEnd, start, end) || isWithin(end, oldStart, oldEnd)) found.push(old)
   }
   return found
 }
 
-/** Clockwise after `start` and not after `end`. */
+/** Whether `position` lies in the clockwise arc (start, end]. */
 function isWithin(position: number, start: number, end: number): boolean {
   return start < end ? position > start && position <= end : position > start || position <= end
 }
 
-export function showArrivals(arriving: Arrivals): unknown {
-  return [...arriving].map(([name, { sources, merged, inPlace }]) => [name, [...sources], [...merged], [...inPlace]])
+export function encodeIncompletePartitions(incomplete: IncompletePartitions): unknown {
+  return [...incomplete].map(([name, { sources, merged, substitutes }]) => [name, [...sources], [...merged], [...substitutes]])
 }
 
-/** From a record. Undefined: it was written by nobody we know. Older records name the sources alone, or do not say who may answer in place. */
-export function readArrivals(raw: unknown): Arrivals | undefined {
-  const read = readList(raw, readArrival, MOST_PARTITIONS)
+/**
+ * Parses incomplete partitions from a log record, or returns undefined if malformed. Older record formats have only the sources, or lack
+ * the substitutes.
+ */
+export function parseIncompletePartitions(raw: unknown): IncompletePartitions | undefined {
+  const read = readList(raw, parseIncompletePartition, MAX_PARTITIONS)
   return read === undefined ? undefined : new Map(read)
 }
 
-function readArrival(raw: unknown): readonly [string, Arrival] | undefined {
+function parseIncompletePartition(raw: unknown): readonly [string, IncompletePartition] | undefined {
   if (!Array.isArray(raw)) return undefined
-  const [name, sources, merged] = [readText(raw[0]), readList(raw[1], readEndpoint, MOST_SOURCES), readMerged(raw[2] ?? [])]
-  const inPlace = readList(raw[3] ?? raw[1], readEndpoint, MOST_SOURCES)
-  if (name === undefined || sources === undefined || merged === undefined || inPlace === undefined) return undefined
-  return [name, { sources, merged: new Map(merged), inPlace }]
+  const [name, sources, merged] = [readText(raw[0]), readList(raw[1], readEndpoint, MAX_SOURCES), parseMerged(raw[2] ?? [])]
+  const substitutes = readList(raw[3] ?? raw[1], readEndpoint, MAX_SOURCES)
+  if (name === undefined || sources === undefined || merged === undefined || substitutes === undefined) return undefined
+  return [name, { sources, merged: new Map(merged), substitutes }]
 }
 
-function readMerged(raw: unknown): readonly (readonly [EndpointId, number])[] | undefined {
-  return readList(raw, (one) => readPair(one, readEndpoint, readCount), MOST_SOURCES)
+function parseMerged(raw: unknown): readonly (readonly [EndpointId, number])[] | undefined {
+  return readList(raw, (item) => readPair(item, readEndpoint, readCount), MAX_SOURCES)
 }

@@ -1,7 +1,7 @@
-/** Known-bad variants: each breaks one rule on purpose, so that a checker or an invariant can be seen to bite. */
+/** Known-bad variants of Dynamo. Each breaks one rule on purpose, to show that a checker or an invariant detects it. */
 import type { BugSpec } from '../mode.ts'
 
-export type Bug =
+export type DynamoBug =
   | 'none'
   | 'no-incarnation'
   | 'same-node-replicas'
@@ -17,7 +17,7 @@ export type Bug =
   | 'trust-one-map'
   | 'compact-too-early'
 
-export const bugs: readonly (BugSpec & { readonly name: Exclude<Bug, 'none'> })[] = [
+export const bugs: readonly (BugSpec & { readonly name: Exclude<DynamoBug, 'none'> })[] = [
   {
     name: 'no-incarnation',
     breaks: 'a node that lost its data goes on under its old name, so its new events look like old ones',

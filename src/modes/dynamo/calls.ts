@@ -1,66 +1,66 @@
-/** Requests to other endpoints and their answers: each request ends once, with an answer or with silence. */
+/** The caller's side of request/reply RPC. Every call completes exactly once, with a reply or a timeout. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Timers } from '../timers.ts'
-import type { Body } from './house.ts'
+import type { MessageBody } from './house.ts'
 
-interface Waiting {
+interface PendingCall {
   readonly to: EndpointId
-  done(answer: Body | null): void
-  callOff(): void
+  done(reply: MessageBody | null): void
+  cancelTimeout(): void
 }
 
-export interface CallsOptions {
-  /** Tells this life's questions from those of an earlier one, whose answers must not be taken for ours. */
-  readonly token: string
+export interface DynamoRpcOptions {
+  /** Prefix of request ids, unique per incarnation, so that replies meant for an earlier incarnation are ignored. */
+  readonly idPrefix: string
   readonly timers: Timers
-  send(to: EndpointId, body: Body): void
-  /** A peer answered. */
-  heard(peer: EndpointId): void
+  send(to: EndpointId, body: MessageBody): void
+  /** Called when a peer replies, even after the timeout. */
+  onReply(peer: EndpointId): void
 }
 
-/** More questions under way than this are answered with silence at once: a node must not drown in its own. */
-const MOST_WAITING = 8_192
+/** Further calls time out at once, which keeps a node from overloading itself. */
+const MAX_PENDING_CALLS = 8_192
 
-export class Calls {
-  readonly #options: CallsOptions
-  readonly #waiting = new Map<string, Waiting>()
-  #asked = 0
+export class DynamoRpcCaller {
+  readonly #options: DynamoRpcOptions
+  readonly #pending = new Map<string, PendingCall>()
+  #sequence = 0
 
-  constructor(options: CallsOptions) {
+  constructor(options: DynamoRpcOptions) {
     this.#options = options
   }
 
-  get waiting(): number {
-    return this.#waiting.size
+  get pendingCount(): number {
+    return this.#pending.size
   }
 
-  /** `done` runs later, never before this returns. */
-  ask(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void): void {
-    const { token, timers, send } = this.#options
-    if (this.#waiting.size >= MOST_WAITING) {
+  /** Sends a request. `done` is always called asynchronously, with the reply or with null on timeout. */
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+    const { idPrefix, timers, send } = this.#options
+    if (this.#pending.size >= MAX_PENDING_CALLS) {
       timers.after(0, () => done(null))
       return
     }
-    const id = `${token}.${++this.#asked}`
-    const callOff = timers.after(patienceUs, () => {
-      this.#waiting.delete(id)
+    const id = `${idPrefix}.${++this.#sequence}`
+    const cancelTimeout = timers.after(timeoutUs, () => {
+      this.#pending.delete(id)
       done(null)
     })
-    this.#waiting.set(id, { to, done, callOff })
+    this.#pending.set(id, { to, done, cancelTimeout })
     send(to, { ...body, id })
   }
 
-  /** True if it was an answer, to a question that still waits or not. */
-  receive(from: EndpointId, body: Body): boolean {
+  /** Handles a message and returns true if it is a reply, whether or not its call is still pending. */
+  receive(from: EndpointId, body: MessageBody): boolean {
     if (typeof body.re !== 'string') return false
-    const waiting = this.#waiting.get(body.re)
-    // Late is not silent.
-    if (waiting === undefined && body.re.startsWith(`${this.#options.token}.`)) this.#options.heard(from)
-    if (waiting === undefined || waiting.to !== from) return true
-    this.#waiting.delete(body.re)
-    waiting.callOff()
-    this.#options.heard(from)
-    waiting.done(body)
+    const call = this.#pending.get(body.re)
+    // A late reply still proves that the peer is alive.
+    if (call === undefined && body.re.startsWith(`${this.#options.idPrefix}.`)) this.#options.onReply(from)
+    if (call === undefined || call.to !== from) return true
+    this.#pending.delete(body.re)
+    call.cancelTimeout()
+    this.#options.onReply(from)
+    call.done(body)
     return true
   }
 }

@@ -1,99 +1,101 @@
 /**
- * A stream grows at its end, and what was replaced stays where it was. So now and then all that is needed is stored again at the end, a
- * little at a time; once that is durable, what was there before may go.
+ * Compaction of the append-only streams. When enough records are obsolete, the live ones are appended again in small batches. Once those
+ * are durable, the old prefix is dropped.
  */
 
 import { assert } from '../../machine/assert.ts'
 import type { Stream } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import type { StoredRecord } from './house.ts'
-import type { Kernel } from './kernel.ts'
-import type { Place, Thing } from './needed.ts'
+import type { DynamoRecord } from './house.ts'
+import type { NodeKernel } from './kernel.ts'
+import type { LiveRecord, RecordSubject } from './needed.ts'
 import { situations } from './situations.ts'
 
-/** Old records may take so many times what the needed ones do, so that at most a third is written on top of what clients write. */
-const OLD_PART = 3
-/** Stored again at once, and the pause after it: 12 MB a second, more than clients write. */
-const PIECE_BYTES = 64_000
+/**
+ * Compaction starts when obsolete records take this many times the live bytes, so it adds at most a third to the bytes that clients write.
+ */
+const GARBAGE_RATIO = 3
+/** Size of a rewrite batch, and the pause after it. Together they allow 12 MB/s, more than clients write. */
+const BATCH_BYTES = 64_000
 const PAUSE_US = 5_000
 
-interface Round {
-  /** Up to here all is to go. */
+interface Compaction {
+  /** The last position of the prefix that will be dropped. */
   readonly upTo: number
-  /** What all records took up to there. */
+  /** Total size of all records up to `upTo`. */
   readonly bytes: number
-  readonly places: IterableIterator<Place>
+  readonly liveRecords: IterableIterator<LiveRecord>
 }
 
-export class Cleaner {
-  readonly #kernel: Kernel
-  readonly #again: (thing: Thing) => StoredRecord | null
-  readonly #rounds: Record<Stream, Round | null> = { log: null, bulk: null }
-  /** What the records took that are gone. */
-  readonly #gone: Record<Stream, number> = { log: 0, bulk: 0 }
+export class LogCompactor {
+  readonly #kernel: NodeKernel
+  readonly #currentRecordOf: (key: RecordSubject) => DynamoRecord | null
+  readonly #running: Record<Stream, Compaction | null> = { log: null, bulk: null }
+  /** Total size of the records dropped so far. */
+  readonly #droppedBytes: Record<Stream, number> = { log: 0, bulk: 0 }
 
-  /** `again`: the record of a thing as it is now; null if it is gone, and only its old record is there. */
-  constructor(kernel: Kernel, again: (thing: Thing) => StoredRecord | null) {
+  /** `currentRecordOf` returns the up-to-date record for a key, or null if the data has been deleted. */
+  constructor(kernel: NodeKernel, currentRecordOf: (key: RecordSubject) => DynamoRecord | null) {
     this.#kernel = kernel
-    this.#again = again
+    this.#currentRecordOf = currentRecordOf
   }
 
-  /** To be called once a step. */
-  look(): void {
-    for (const stream of ['log', 'bulk'] as const) if (this.#rounds[stream] === null && this.#isDue(stream)) this.#begin(stream)
+  /** Starts a compaction of each stream that needs one. Call it once per step. */
+  compactIfDue(): void {
+    for (const stream of ['log', 'bulk'] as const) if (this.#running[stream] === null && this.#isDue(stream)) this.#begin(stream)
   }
 
   #isDue(stream: Stream): boolean {
-    const { bytes, all } = this.#kernel.needed[stream]
-    const old = all - this.#gone[stream] - bytes
-    return old >= this.#kernel.options.cleanBytes && old >= OLD_PART * bytes
+    const { bytes, totalBytes } = this.#kernel.liveRecords[stream]
+    const garbageBytes = totalBytes - this.#droppedBytes[stream] - bytes
+    return garbageBytes >= this.#kernel.options.cleanBytes && garbageBytes >= GARBAGE_RATIO * bytes
   }
 
   #begin(stream: Stream): void {
-    const { needed } = this.#kernel
-    const { last } = this.#kernel.written(stream)
-    const round: Round = { upTo: last, bytes: needed[stream].all, places: needed[stream].places() }
-    this.#rounds[stream] = round
+    const { liveRecords: needed } = this.#kernel
+    const { last } = this.#kernel.positionsOf(stream)
+    const compaction: Compaction = { upTo: last, bytes: needed[stream].totalBytes, liveRecords: needed[stream].oldestFirst() }
+    this.#running[stream] = compaction
     reached(situations.compactionStarted)
-    // Old copies also tell which writes there were: that is written down before they go.
-    if (stream === 'log') this.#storeAgain({ kind: 'made' })
-    this.#goOn(stream, round)
+    // Obsolete copy records are also the source of the recent-writes table, so persist the table before they are dropped.
+    if (stream === 'log') this.#rewrite({ kind: 'made' })
+    this.#rewriteBatch(stream, compaction)
   }
 
-  #goOn(stream: Stream, round: Round): void {
+  #rewriteBatch(stream: Stream, compaction: Compaction): void {
     const { copies } = this.#kernel
-    // What waits to be written is newer than what would be written here.
+    // Flush first: buffered writes are newer than the records that would be rewritten.
     copies.flush()
-    for (let left = PIECE_BYTES; left > 0; ) {
-      const next = round.places.next()
-      if (next.done === true || next.value.position > round.upTo) {
-        this.#end(stream, round)
+    for (let left = BATCH_BYTES; left > 0; ) {
+      const next = compaction.liveRecords.next()
+      if (next.done === true || next.value.position > compaction.upTo) {
+        this.#finish(stream, compaction)
         return
       }
-      if (!this.#storeAgain(next.value.thing)) this.#kernel.needed[stream].forget(next.value.thing)
+      if (!this.#rewrite(next.value.subject)) this.#kernel.liveRecords[stream].delete(next.value.subject)
       left -= next.value.bytes
     }
-    this.#kernel.after(PAUSE_US, () => this.#goOn(stream, round))
+    this.#kernel.after(PAUSE_US, () => this.#rewriteBatch(stream, compaction))
   }
 
-  #storeAgain(thing: Thing): boolean {
-    const record = this.#again(thing)
-    if (record !== null) this.#kernel.storeAgain(record)
+  #rewrite(key: RecordSubject): boolean {
+    const record = this.#currentRecordOf(key)
+    if (record !== null) this.#kernel.rewrite(record)
     return record !== null
   }
 
-  #end(stream: Stream, { upTo, bytes }: Round): void {
+  #finish(stream: Stream, { upTo, bytes }: Compaction): void {
     const kernel = this.#kernel
     const drop = (): void => {
-      const oldest = kernel.needed[stream].places().next()
+      const oldest = kernel.liveRecords[stream].oldestFirst().next()
       assert(oldest.done === true || oldest.value.position > upTo, `nothing of the ${stream} goes that is needed`)
-      this.#gone[stream] = bytes
-      this.#rounds[stream] = null
+      this.#droppedBytes[stream] = bytes
+      this.#running[stream] = null
       kernel.compact(stream, upTo)
       reached(situations.compactionDone)
       kernel.count('disk-cleanings')
     }
     if (kernel.bug === 'compact-too-early') drop()
-    else kernel.whenDurable(kernel.written(stream).last, drop, stream)
+    else kernel.whenDurable(kernel.positionsOf(stream).last, drop, stream)
   }
 }

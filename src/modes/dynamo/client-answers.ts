@@ -1,73 +1,95 @@
-/** What nodes answer, checked: null for anything that is no answer. */
+/** Validation of the replies that nodes send to clients. A malformed reply parses to null. */
 
-import { readCount, readEndpoint, readFields, readFlag, readList, readNull, readOneOf, readPair, readText, readValue } from '../shape.ts'
-import type { ClientAnswer, Found, RefusalCode, Tally } from './client-protocol.ts'
-import type { Body } from './house.ts'
-import { readChanges } from './map-history.ts'
-import type { Change } from './ring/ring.ts'
-import { readCausality, readOp } from './shape.ts'
+import {
+  readCount,
+  readEndpoint,
+  readFields,
+  readFlag,
+  readList,
+  readNullable,
+  readOneOf,
+  readPair,
+  readText,
+  readValue,
+} from '../shape.ts'
+import type { DynamoReply, QuorumTally, ReadVersion, RefusalCode } from './client-protocol.ts'
+import type { MessageBody } from './house.ts'
+import { parseMembershipChanges } from './map-history.ts'
+import type { RingChange } from './ring/ring.ts'
+import { parseCausalContext, parseWriteId } from './shape.ts'
 
-const CODES: readonly RefusalCode[] = ['siblings', 'too-large', 'malformed', 'not-here', 'overloaded', 'no-change', 'no-member', 'silent']
-const MOST_NODES = 1_024
-const MOST_FOUND = 8_192
+const REFUSAL_CODES: readonly RefusalCode[] = [
+  'siblings',
+  'too-large',
+  'malformed',
+  'not-here',
+  'overloaded',
+  'no-change',
+  'no-member',
+  'silent',
+]
+const MAX_NODES = 1_024
+const MAX_VERSIONS = 8_192
 
-export function readAnswer(body: Body): ClientAnswer | null {
-  const answer = understood(body)
+export function parseClientReply(body: MessageBody): DynamoReply | null {
+  const reply = parseByType(body)
   const map = readText(body.map)
-  if (answer === undefined) return null
-  return map === undefined ? answer : { ...answer, map }
+  if (reply === undefined) return null
+  return map === undefined ? reply : { ...reply, map }
 }
 
-function understood(body: Body): ClientAnswer | undefined {
+function parseByType(body: MessageBody): DynamoReply | undefined {
   switch (body.type) {
     case 'done':
-      return doneOf(body)
+      return parseDone(body)
     case 'unmet':
-      return unmetOf(body)
+      return parseUnmet(body)
     case 'refused': {
-      const [code, why, maybe] = [readOneOf(body.code, CODES), readText(body.why), readFlag(body.maybe)]
+      const [code, why, maybe] = [readOneOf(body.code, REFUSAL_CODES), readText(body.why), readFlag(body.maybe)]
       if (code === undefined || why === undefined || maybe === undefined) return undefined
-      return { type: 'refused', code, why, maybe, ...historyOf(body) }
+      return { type: 'refused', code, why, maybe, ...parseOptionalHistory(body) }
     }
     case 'map': {
-      const history = readChanges(body.history)
+      const history = parseMembershipChanges(body.history)
       return history === null ? undefined : { type: 'map', history }
     }
     case 'changed': {
       const node = readEndpoint(body.node)
-      return node === undefined ? undefined : { type: 'changed', node, ...historyOf(body) }
+      return node === undefined ? undefined : { type: 'changed', node, ...parseOptionalHistory(body) }
     }
     default:
       return undefined
   }
 }
 
-function historyOf({ history }: Body): { readonly history?: readonly Change[] } {
-  const changes = readChanges(history)
+function parseOptionalHistory({ history }: MessageBody): { readonly history?: readonly RingChange[] } {
+  const changes = parseMembershipChanges(history)
   return changes === null ? {} : { history: changes }
 }
 
-function doneOf(body: Body): ClientAnswer | undefined {
-  const [tally, context] = [tallyOf(body), readCausality(body.context)]
-  const versions = readNull(body.versions, (raw) => readList(raw, readFound, MOST_FOUND))
+function parseDone(body: MessageBody): DynamoReply | undefined {
+  const [tally, context] = [parseTally(body), parseCausalContext(body.context)]
+  const versions = readNullable(body.versions, (raw) => readList(raw, parseVersion, MAX_VERSIONS))
   return tally === undefined || context === undefined || versions === undefined ? undefined : { type: 'done', ...tally, context, versions }
 }
 
-function unmetOf(body: Body): ClientAnswer | undefined {
-  const [tally, needed, maybe] = [tallyOf(body), readCount(body.needed), readFlag(body.maybe)]
-  const missing = readList(body.missing, readEndpoint, MOST_NODES)
+function parseUnmet(body: MessageBody): DynamoReply | undefined {
+  const [tally, needed, maybe] = [parseTally(body), readCount(body.needed), readFlag(body.maybe)]
+  const missing = readList(body.missing, readEndpoint, MAX_NODES)
   if (tally === undefined || needed === undefined || maybe === undefined || missing === undefined) return undefined
   return { type: 'unmet', ...tally, needed, missing, maybe }
 }
 
-function tallyOf(body: Body): Tally | undefined {
+function parseTally(body: MessageBody): QuorumTally | undefined {
   const [node, got, of] = [readEndpoint(body.node), readCount(body.got), readCount(body.of)]
-  const standIns = readList(body.standIns, (raw) => readPair(raw, readEndpoint, readEndpoint), MOST_NODES)
-  return node === undefined || got === undefined || of === undefined || standIns === undefined ? undefined : { node, got, of, standIns }
+  const fallbacks = readList(body.standIns, (raw) => readPair(raw, readEndpoint, readEndpoint), MAX_NODES)
+  return node === undefined || got === undefined || of === undefined || fallbacks === undefined
+    ? undefined
+    : { node, got, of, standIns: fallbacks }
 }
 
-function readFound(raw: unknown): Found | undefined {
+function parseVersion(raw: unknown): ReadVersion | undefined {
   const fields = readFields(raw)
-  const [op, value] = [readOp(fields?.op), readValue(fields?.value)]
+  const [op, value] = [parseWriteId(fields?.op), readValue(fields?.value)]
   return op === undefined || value === undefined ? undefined : { op, value }
 }

@@ -1,37 +1,37 @@
-/** One operation of a client at work: a read, a write, or a read and then a write; and what its end means. */
+/** Runs one client operation (a read, a write, or a read followed by a write) and turns the replies into its result. */
 import { assert } from '../../machine/assert.ts'
-import type { Lineage, Operation, OperationResult } from '../../machine/contract.ts'
-import { some } from '../../machine/ids.ts'
-import { isTooLong, type Plan, TOO_LARGE, unionOf } from './client-plan.ts'
-import type { ClientAnswer, ClientRequest, Found, Tally } from './client-protocol.ts'
-import type { PursuitEnd } from './client-pursuit.ts'
-import type { ClientSession } from './client-session.ts'
-import { encodeContext, type Held } from './context.ts'
-import { showHistory } from './ring/history.ts'
+import type { Operation, OperationResult, VersionLineage } from '../../machine/contract.ts'
+import { abbreviateIds } from '../../machine/ids.ts'
+import { isValueTooLong, mergeAsSets, type OperationPlan, TOO_LARGE } from './client-plan.ts'
+import type { DynamoReply, DynamoRequest, QuorumTally, ReadVersion } from './client-protocol.ts'
+import type { RequestOutcome } from './client-pursuit.ts'
+import type { ContextCache } from './client-session.ts'
+import { type ClientContext, encodeContext } from './context.ts'
+import { formatMembershipHistory } from './ring/history.ts'
 
-type Done = Extract<ClientAnswer, { type: 'done' }>
+type Done = Extract<DynamoReply, { type: 'done' }>
 
-/** What a job may ask of its client. */
-export interface Desk {
-  readonly session: ClientSession
-  /** The name of the next write of this client. */
+/** The services that an operation needs from its client. */
+export interface OperationHost {
+  readonly session: ContextCache
+  /** Returns a new unique id for a write. */
   nextOp(): string
-  /** The map the client goes by. */
+  /** Returns the digest of the client's membership map, or null if it has none. */
   mapDigest(): string | null
-  pursue(request: ClientRequest, end: (end: PursuitEnd) => void): void
+  sendWithRetry(request: DynamoRequest, outcome: (outcome: RequestOutcome) => void): void
   finish(result: OperationResult): void
 }
 
-export class Job {
+export class OperationRunner {
   readonly #operation: Operation
-  readonly #plan: Plan
-  readonly #desk: Desk
+  readonly #plan: OperationPlan
+  readonly #host: OperationHost
   #attempts = 0
 
-  constructor(operation: Operation, plan: Plan, desk: Desk) {
+  constructor(operation: Operation, plan: OperationPlan, host: OperationHost) {
     this.#operation = operation
     this.#plan = plan
-    this.#desk = desk
+    this.#host = host
   }
 
   begin(): void {
@@ -46,17 +46,17 @@ export class Job {
         this.#beginPut(plan)
         return
       case 'join':
-        this.#change({ type: 'join', seed: plan.seed, known: plan.known })
+        this.#changeMembership({ type: 'join', seed: plan.seed, known: plan.known })
         return
       case 'leave':
       case 'remove':
-        this.#change({ type: plan.kind, node: key, known: plan.known })
+        this.#changeMembership({ type: plan.kind, node: key, known: plan.known })
         return
     }
   }
 
-  #beginPut({ value, context }: Extract<Plan, { kind: 'put' }>): void {
-    const held = this.#desk.session.get(this.#operation.key)
+  #beginPut({ value, context }: Extract<OperationPlan, { kind: 'put' }>): void {
+    const held = this.#host.session.get(this.#operation.key)
     switch (context.from) {
       case 'text':
         this.#write(value, context.held, [])
@@ -76,33 +76,36 @@ export class Job {
 
   #read(): void {
     const { key } = this.#operation
-    const { r, quorum } = this.#wanted
-    const map = this.#desk.mapDigest()
-    this.#desk.pursue({ type: 'get', key, map, ...(r === undefined ? {} : { r }), ...(quorum === undefined ? {} : { quorum }) }, (end) => {
-      this.#attempts += end.attempts
-      if (end.answer?.type === 'done' && end.answer.versions !== null) this.#found(end.answer, end.answer.versions)
-      else this.#failed(end, this.#plan.kind === 'get' ? 'read' : 'read-before-write')
-    })
+    const { r, quorum } = this.#quorumOverrides
+    const map = this.#host.mapDigest()
+    this.#host.sendWithRetry(
+      { type: 'get', key, map, ...(r === undefined ? {} : { r }), ...(quorum === undefined ? {} : { quorum }) },
+      (outcome) => {
+        this.#attempts += outcome.attempts
+        if (outcome.answer?.type === 'done' && outcome.answer.versions !== null) this.#onRead(outcome.answer, outcome.answer.versions)
+        else this.#fail(outcome, this.#plan.kind === 'get' ? 'read' : 'read-before-write')
+      },
+    )
   }
 
-  #found(answer: Done, versions: readonly Found[]): void {
+  #onRead(reply: Done, versions: readonly ReadVersion[]): void {
     const [{ key }, plan] = [this.#operation, this.#plan]
     const seen = versions.map(({ op }) => op)
-    const held = this.#desk.session.read(key, { causality: answer.context, ops: seen })
+    const held = this.#host.session.recordRead(key, { causality: reply.context, ops: seen })
     const values = valuesOf(versions)
     switch (plan.kind) {
       case 'put':
         this.#write(plan.value, held, seen)
         return
       case 'append':
-        this.#write(unionOf(values) + plan.text, held, seen)
+        this.#write(mergeAsSets(values) + plan.text, held, seen)
         return
       case 'resolve':
-        if (plan.text === null && versions.length < 2) this.#answerFound(answer, versions, held)
-        else this.#write(plan.text ?? (values.length === 0 ? null : unionOf(values)), held, seen)
+        if (plan.text === null && versions.length < 2) this.#finishRead(reply, versions, held)
+        else this.#write(plan.text ?? (values.length === 0 ? null : mergeAsSets(values)), held, seen)
         return
       case 'get':
-        this.#answerFound(answer, versions, held)
+        this.#finishRead(reply, versions, held)
         return
       case 'join':
       case 'leave':
@@ -111,81 +114,87 @@ export class Job {
     }
   }
 
-  #answerFound(answer: Done, versions: readonly Found[], held: Held): void {
+  #finishRead(reply: Done, versions: readonly ReadVersion[], held: ClientContext): void {
     const values = valuesOf(versions)
     const deleted = versions.length > 1 && versions.some(({ value }) => value === null) ? ['and a delete'] : []
     this.#finish({
       outcome: 'ok',
       value: values.length === 0 ? null : values.join(' | '),
       ...(values.length < 2 ? {} : { siblings: values }),
-      ...this.#answered(answer, held, [...deleted, ...howToMend(this.#operation.key, values.length)]),
+      ...this.#resultFields(reply, held, [...deleted, ...siblingAdvice(this.#operation.key, values.length)]),
       lineage: { seen: versions.map(({ op }) => op) },
     })
   }
 
-  #write(value: string | null, held: Held | null, seen: readonly string[]): void {
-    if (value !== null && isTooLong(value)) {
+  #write(value: string | null, held: ClientContext | null, seen: readonly string[]): void {
+    if (value !== null && isValueTooLong(value)) {
       this.#finish({ outcome: 'fail', code: TOO_LARGE.code, why: TOO_LARGE.why })
       return
     }
     const { key } = this.#operation
-    const { w, quorum } = this.#wanted
-    const op = this.#desk.nextOp()
+    const { w, quorum } = this.#quorumOverrides
+    const op = this.#host.nextOp()
     const { causality: context, ops: over } = held ?? { causality: null, ops: [] }
-    const lineage: Lineage = { made: op, over, ...(seen.length === 0 ? {} : { seen }) }
-    const wanted = { ...(w === undefined ? {} : { w }), ...(quorum === undefined ? {} : { quorum }) }
-    this.#desk.pursue({ type: 'put', key, value, op, context, map: this.#desk.mapDigest(), ...wanted }, (end) => {
-      this.#attempts += end.attempts
-      if (end.answer?.type !== 'done') this.#failed(end, 'write', lineage)
-      else this.#written(end.answer, { op, value, held, lineage })
+    const lineage: VersionLineage = { made: op, over, ...(seen.length === 0 ? {} : { seen }) }
+    const overrides = { ...(w === undefined ? {} : { w }), ...(quorum === undefined ? {} : { quorum }) }
+    this.#host.sendWithRetry({ type: 'put', key, value, op, context, map: this.#host.mapDigest(), ...overrides }, (outcome) => {
+      this.#attempts += outcome.attempts
+      if (outcome.answer?.type !== 'done') this.#fail(outcome, 'write', lineage)
+      else this.#onWritten(outcome.answer, { op, value, held, lineage })
     })
   }
 
-  #written(answer: Done, { op, value, held, lineage }: { op: string; value: string | null; held: Held | null; lineage: Lineage }): void {
-    const now = this.#desk.session.wrote(this.#operation.key, held, { causality: answer.context, ops: [op] })
-    const tells = this.#plan.kind === 'append' || this.#plan.kind === 'resolve'
-    this.#finish({ outcome: 'ok', ...(tells ? { value } : {}), ...this.#answered(answer, now), lineage })
+  #onWritten(
+    reply: Done,
+    { op, value, held, lineage }: { op: string; value: string | null; held: ClientContext | null; lineage: VersionLineage },
+  ): void {
+    const now = this.#host.session.recordWrite(this.#operation.key, held, { causality: reply.context, ops: [op] })
+    const returnsValue = this.#plan.kind === 'append' || this.#plan.kind === 'resolve'
+    this.#finish({ outcome: 'ok', ...(returnsValue ? { value } : {}), ...this.#resultFields(reply, now), lineage })
   }
 
-  #change(request: Extract<ClientRequest, { type: 'join' | 'leave' | 'remove' }>): void {
-    this.#desk.pursue(request, (end) => {
-      this.#attempts += end.attempts
-      const { answer, nothingStored } = end
-      // One attempt was silent, and another heard that the node has left: that was the first one's doing.
+  #changeMembership(request: Extract<DynamoRequest, { type: 'join' | 'leave' | 'remove' }>): void {
+    this.#host.sendWithRetry(request, (outcome) => {
+      this.#attempts += outcome.attempts
+      const { answer, nothingStored } = outcome
+      // If an earlier attempt timed out and a retry finds the node gone, the earlier attempt caused the leave.
       const hasLeft = answer?.type === 'refused' && answer.code === 'no-member' && !nothingStored
-      const told = answer !== null && 'history' in answer && answer.history !== undefined ? { context: showHistory(answer.history) } : {}
-      if (answer?.type === 'changed') this.#finish({ outcome: 'ok', node: answer.node, ...told })
-      else if (hasLeft) this.#finish({ outcome: 'ok', ...told })
-      else this.#failed(end, 'write')
+      const historyField =
+        answer !== null && 'history' in answer && answer.history !== undefined ? { context: formatMembershipHistory(answer.history) } : {}
+      if (answer?.type === 'changed') this.#finish({ outcome: 'ok', node: answer.node, ...historyField })
+      else if (hasLeft) this.#finish({ outcome: 'ok', ...historyField })
+      else this.#fail(outcome, 'write')
     })
   }
 
-  #answered(answer: Done, held: Held, more: readonly string[] = []): Pick<OperationResult, 'context' | 'note' | 'node'> {
-    const note = [tallyText(answer), ...more].join(', ')
-    return { context: encodeContext(this.#operation.key, held), note, node: answer.node }
+  #resultFields(reply: Done, held: ClientContext, extraNotes: readonly string[] = []): Pick<OperationResult, 'context' | 'note' | 'node'> {
+    const note = [formatTally(reply), ...extraNotes].join(', ')
+    return { context: encodeContext(this.#operation.key, held), note, node: reply.node }
   }
 
-  /** `read`: it changes nothing, but may not have been seen. `read-before-write`: of the write itself nothing was sent. */
-  #failed(end: PursuitEnd, part: 'read' | 'read-before-write' | 'write', lineage?: Lineage): void {
-    const [code, why] = reasonOf(end)
-    const never = end.nothingStored || part === 'read-before-write' || (part === 'read' && end.answer !== null)
-    if (never) this.#finish({ outcome: 'fail', code, why })
+  /**
+   * Ends the operation as `fail` if it certainly had no effect, otherwise as `info`. In phase `read-before-write` the write was never sent.
+   */
+  #fail(outcome: RequestOutcome, phase: 'read' | 'read-before-write' | 'write', lineage?: VersionLineage): void {
+    const [code, why] = failureReasonOf(outcome)
+    const isDefiniteFailure = outcome.nothingStored || phase === 'read-before-write' || (phase === 'read' && outcome.answer !== null)
+    if (isDefiniteFailure) this.#finish({ outcome: 'fail', code, why })
     else
-      this.#finish({ outcome: 'info', code, why: part === 'write' ? `${why}; it may still happen` : why, ...(lineage ? { lineage } : {}) })
+      this.#finish({ outcome: 'info', code, why: phase === 'write' ? `${why}; it may still happen` : why, ...(lineage ? { lineage } : {}) })
   }
 
-  get #wanted(): Extract<Plan, { wanted: unknown }>['wanted'] {
+  get #quorumOverrides(): Extract<OperationPlan, { wanted: unknown }>['wanted'] {
     return 'wanted' in this.#plan ? this.#plan.wanted : {}
   }
 
   #finish(result: Omit<OperationResult, 'id' | 'attempts'>): void {
-    this.#desk.finish({ ...result, id: this.#operation.id, attempts: this.#attempts })
+    this.#host.finish({ ...result, id: this.#operation.id, attempts: this.#attempts })
   }
 }
 
-function reasonOf({ answer, refusal, attempts }: PursuitEnd): readonly [code: string, why: string] {
+function failureReasonOf({ answer, refusal, attempts }: RequestOutcome): readonly [code: string, why: string] {
   if (answer?.type === 'unmet') {
-    const missing = answer.missing.length === 0 ? '' : `, missing ${some(answer.missing)}`
+    const missing = answer.missing.length === 0 ? '' : `, missing ${abbreviateIds(answer.missing)}`
     return ['no-quorum', `${answer.got} of ${answer.needed} answered${missing}`]
   }
   if (answer !== null && answer.type !== 'refused') return ['malformed', `an answer of type ${answer.type} makes no sense here`]
@@ -193,18 +202,18 @@ function reasonOf({ answer, refusal, attempts }: PursuitEnd): readonly [code: st
   return ['timeout', attempts === 0 ? 'no node in reach' : 'no answer in time']
 }
 
-/** Each value once, sorted; deletes are none. */
-function valuesOf(versions: readonly Found[]): readonly string[] {
+/** Returns the distinct values, sorted, without tombstones. */
+function valuesOf(versions: readonly ReadVersion[]): readonly string[] {
   return [...new Set(versions.flatMap(({ value }) => (value === null ? [] : [value])))].sort()
 }
 
-/** Of values that stand side by side: what makes them one again. A key that does not fit into a remark is left to the reader. */
-function howToMend(key: string, values: number): readonly string[] {
+/** Returns advice on how to resolve siblings. A key that is too long or has unusual characters is shown as `KEY`. */
+function siblingAdvice(key: string, values: number): readonly string[] {
   if (values < 2) return []
-  const named = /^[\w.:-]{1,20}$/.test(key) ? key : 'KEY'
-  return [`${values} values side by side: put ${named} VALUE replaces them all`]
+  const label = /^[\w.:-]{1,20}$/.test(key) ? key : 'KEY'
+  return [`${values} values side by side: put ${label} VALUE replaces them all`]
 }
 
-function tallyText({ got, of, standIns }: Tally): string {
-  return [`${got} of ${of}`, ...standIns.map(([standIn, home]) => `${standIn} for ${home}`)].join(', ')
+function formatTally({ got, of, standIns }: QuorumTally): string {
+  return [`${got} of ${of}`, ...standIns.map(([fallback, replica]) => `${fallback} for ${replica}`)].join(', ')
 }

@@ -1,90 +1,93 @@
-/** How a client keeps its map: polled now and then (§6.4), before its first operation, and at once when an answer tells of another. */
+/**
+ * Keeps a client's membership map fresh (Dynamo §6.4). The map is fetched before the first operation, periodically, and whenever a reply
+ * carries a different digest.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Timers } from '../timers.ts'
-import { readAnswer } from './client-answers.ts'
-import type { ClientRoute } from './client-route.ts'
-import type { Body } from './house.ts'
+import { parseClientReply } from './client-answers.ts'
+import type { RequestRouter } from './client-route.ts'
+import type { MessageBody } from './house.ts'
 
-export interface ClientMapOptions {
-  readonly route: ClientRoute
+export interface MembershipPollerOptions {
+  readonly route: RequestRouter
   readonly everyUs: number
   readonly timers: Timers
-  ask(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void): void
+  ask(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
 }
 
-/** While an operation waits for the first map. */
-const FIRST_PATIENCE_US = 150_000
-/** While none does: a client that is far from all nodes must learn the map too. */
-const PATIENCE_US = 2_000_000
-/** So many nodes are asked before the first operation goes without a map. */
-const FIRST_QUESTIONS = 2
+/** Timeout of a fetch that blocks the first operation. */
+const INITIAL_TIMEOUT_US = 150_000
+/** Timeout of a background fetch. It is long, so that a client with high latency to all nodes still gets the map. */
+const TIMEOUT_US = 2_000_000
+/** Number of nodes to try before the first operation proceeds without a map. */
+const INITIAL_ATTEMPTS = 2
 
-export class ClientMap {
-  readonly #options: ClientMapOptions
-  /** What each node last told of: one that stays behind is not asked again and again. */
-  readonly #told = new Map<EndpointId, string>()
-  #polls = false
-  #asking = false
+export class MembershipPoller {
+  readonly #options: MembershipPollerOptions
+  /** The last digest from each node, so that a node with a stale map is not asked repeatedly. */
+  readonly #lastDigests = new Map<EndpointId, string>()
+  #isPolling = false
+  #isFetching = false
 
-  constructor(options: ClientMapOptions) {
+  constructor(options: MembershipPollerOptions) {
     this.#options = options
   }
 
-  /** Runs once there is a map, or there seems to be none to be had; at once except before the first operation. */
-  ready(patienceUs: number, run: () => void): void {
+  /** Calls `run` once a map has been fetched or the attempts have failed. Only the first operation has to wait. */
+  whenReady(timeoutUs: number, run: () => void): void {
     const { route } = this.#options
-    if (this.#polls || !route.wantsMap) {
+    if (this.#isPolling || !route.needsMap) {
       run()
       return
     }
-    this.#polls = true
-    this.#pollLater()
+    this.#isPolling = true
+    this.#schedulePoll()
     const asked = new Set<EndpointId>()
     const next = (): void => {
-      const node = this.#someNode(asked)
-      if (route.digest !== null || node === null || asked.size >= FIRST_QUESTIONS) {
+      const node = this.#pickNode(asked)
+      if (route.digest !== null || node === null || asked.size >= INITIAL_ATTEMPTS) {
         run()
         return
       }
       asked.add(node)
-      this.#fetch(node, Math.min(FIRST_PATIENCE_US, patienceUs), next)
+      this.#fetch(node, Math.min(INITIAL_TIMEOUT_US, timeoutUs), next)
     }
     next()
   }
 
-  /** An answer of this node came with the digest of its map. */
-  told(node: EndpointId, digest: string): void {
+  /** Fetches the map from `node` if the digest in its reply is new. */
+  noteDigest(node: EndpointId, digest: string): void {
     const { route } = this.#options
-    if (!route.wantsMap || digest === route.digest || this.#told.get(node) === digest || this.#asking) return
-    this.#told.set(node, digest)
-    this.#asking = true
-    this.#fetch(node, PATIENCE_US, () => {
-      this.#asking = false
+    if (!route.needsMap || digest === route.digest || this.#lastDigests.get(node) === digest || this.#isFetching) return
+    this.#lastDigests.set(node, digest)
+    this.#isFetching = true
+    this.#fetch(node, TIMEOUT_US, () => {
+      this.#isFetching = false
     })
   }
 
-  #pollLater(): void {
+  #schedulePoll(): void {
     const { timers, everyUs } = this.#options
     timers.after(everyUs, () => {
-      const node = this.#someNode(new Set())
-      if (node !== null) this.#fetch(node, PATIENCE_US, () => {})
-      this.#pollLater()
+      const node = this.#pickNode(new Set())
+      if (node !== null) this.#fetch(node, TIMEOUT_US, () => {})
+      this.#schedulePoll()
     })
   }
 
-  #someNode(but: ReadonlySet<EndpointId>): EndpointId | null {
+  #pickNode(excluded: ReadonlySet<EndpointId>): EndpointId | null {
     const { route, timers } = this.#options
-    return route.order(null, timers.nowUs).find((node) => !but.has(node)) ?? null
+    return route.candidatesFor(null, timers.nowUs).find((node) => !excluded.has(node)) ?? null
   }
 
-  #fetch(node: EndpointId, patienceUs: number, done: () => void): void {
+  #fetch(node: EndpointId, timeoutUs: number, done: () => void): void {
     const { route, ask, timers } = this.#options
-    ask(node, { type: 'map' }, patienceUs, (body) => {
-      const answer = body === null ? null : readAnswer(body)
-      if (body === null) route.silent(node, timers.nowUs)
-      if (answer?.type === 'map') {
-        route.answered(node)
-        route.learn(answer.history)
+    ask(node, { type: 'map' }, timeoutUs, (body) => {
+      const reply = body === null ? null : parseClientReply(body)
+      if (body === null) route.recordTimeout(node, timers.nowUs)
+      if (reply?.type === 'map') {
+        route.recordReply(node)
+        route.mergeHistory(reply.history)
       }
       done()
     })

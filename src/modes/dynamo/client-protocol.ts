@@ -1,103 +1,107 @@
 /**
- * What clients and nodes say to each other. Each request carries `id` and each answer `re` (calls.ts); a load balancer passes both
- * through as they are. A request that any node may be asked: one that cannot coordinate it forwards it.
+ * The messages between clients and nodes. A request carries `id` and its reply carries `re` (rpc-caller.ts). Any node accepts a request,
+ * and forwards it if it cannot coordinate it.
  */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Change } from './ring/ring.ts'
-import type { Causality } from './versions.ts'
+import type { RingChange } from './ring/ring.ts'
+import type { CausalContext } from './versions.ts'
 
-/** What a request may ask otherwise than the cluster's settings say. */
-export interface Wanted {
+/** Per-request overrides of the cluster's quorum settings. */
+export interface QuorumOverrides {
   readonly r?: number
   readonly w?: number
   readonly quorum?: 'sloppy' | 'strict'
 }
 
-/** What the asker was told of the membership: who is asked may not have heard of it yet. */
-interface Told {
-  readonly known: readonly Change[]
+/** The membership changes that the caller knows. The receiver may not have learned them yet. */
+interface KnownHistory {
+  readonly known: readonly RingChange[]
 }
 
-export type ClientRequest =
-  | (Wanted & {
+export type DynamoRequest =
+  | (QuorumOverrides & {
       readonly type: 'put'
       readonly key: string
-      /** Null deletes. */
+      /** The new value, or null to delete the key. */
       readonly value: string | null
-      /** Names the write, the same for every attempt: a replica that holds a version of this name does not mint another. */
+      /** The write's id, the same in every retry. A replica that has a version with this id does not create another. */
       readonly op: string
-      /** What the client held when it began, the same for every attempt. Null: it held nothing (a blind write). */
-      readonly context: Causality | null
-      /** The digest of the map it chose the node by; null if it knows none. */
+      /** The client's causal context, the same in every retry. Null for a blind write. */
+      readonly context: CausalContext | null
+      /** The digest of the membership map used for routing, or null if the client has none. */
       readonly map: string | null
-      /** The life of the node that it is for (lives.ts): another one answers `other-life` and does nothing. Left out: any. */
+      /**
+       * The node incarnation that the request is meant for. Any other one replies `other-life` and does nothing. If absent, any will do.
+       */
       readonly life?: number
     })
-  | (Wanted & { readonly type: 'get'; readonly key: string; readonly map: string | null })
-  /** The history of the membership, please. */
+  | (QuorumOverrides & { readonly type: 'get'; readonly key: string; readonly map: string | null })
+  /** Requests the membership history. */
   | { readonly type: 'map' }
-  /** To a node that is to come into the ring. `seed`: the member it asks; null: whoever it knows. */
-  | (Told & { readonly type: 'join'; readonly seed: EndpointId | null })
-  /** To the node that leaves, or to another one that is to ask it. */
-  | (Told & { readonly type: 'leave'; readonly node: EndpointId })
-  /** To another node: this one goes at once, and what it alone has goes with it. */
-  | (Told & { readonly type: 'remove'; readonly node: EndpointId })
+  /** Tells the receiver to join the ring through the member `seed`, or through any configured seed if null. */
+  | (KnownHistory & { readonly type: 'join'; readonly seed: EndpointId | null })
+  /** Requests a graceful leave. The receiver is the leaving node, or another node that relays the request. */
+  | (KnownHistory & { readonly type: 'leave'; readonly node: EndpointId })
+  /** Removes `node` by force, without a handoff. Data that only that node holds is lost. */
+  | (KnownHistory & { readonly type: 'remove'; readonly node: EndpointId })
 
-/** One of the versions that a read found. */
-export interface Found {
+/** A version returned by a read. */
+export interface ReadVersion {
   readonly op: string
-  /** Null is a tombstone. */
+  /** The value, or null for a tombstone. */
   readonly value: string | null
 }
 
-/** How an operation was met. */
-export interface Tally {
-  /** Who coordinated it: not always who was asked. */
+/** A summary of the replies that counted towards a request's quorum. */
+export interface QuorumTally {
+  /** The coordinator, which may differ from the node that the client contacted. */
   readonly node: EndpointId
-  /** How many answers counted, and of how many: N. */
+  /** Number of replies that counted, out of `of` (N). */
   readonly got: number
   readonly of: number
-  /** Who stood in for whom among those that counted. */
-  readonly standIns: readonly (readonly [standIn: EndpointId, home: EndpointId])[]
+  /** The fallback nodes that counted, each with the replica that it replaced. */
+  readonly standIns: readonly (readonly [fallback: EndpointId, replica: EndpointId])[]
 }
 
-/** Every answer may carry the digest of the answerer's map: a client that knows another map asks for it at once. */
-export type ClientAnswer = { readonly map?: string } & (
-  | (Tally & {
+/** A node's reply to a client. `map` is the digest of the node's membership map; a client with a different one fetches it at once. */
+export type DynamoReply = { readonly map?: string } & (
+  | (QuorumTally & {
       readonly type: 'done'
-      /** What the client holds now: of a get, all versions found; of a put, its context and the event it made. */
-      readonly context: Causality
-      /** Of a get; null of a put. One op is listed once, however many events it made. */
-      readonly versions: readonly Found[] | null
+      /** The client's new causal context. For a get it covers all versions read; for a put, the old context and the new dot. */
+      readonly context: CausalContext
+      /** The versions that a get found, one per write id. Null for a put. */
+      readonly versions: readonly ReadVersion[] | null
     })
-  /** Too few answers. The homes that were missed are named. */
-  | (Tally & {
+  /** The quorum was not met. `missing` lists the replicas that did not reply. */
+  | (QuorumTally & {
       readonly type: 'unmet'
       readonly needed: number
       readonly missing: readonly EndpointId[]
-      /** It may have been stored somewhere and surface later. False: certainly not. */
+      /** Whether the write may have been stored somewhere and can surface later. */
       readonly maybe: boolean
     })
-  /** `maybe`: this attempt was passed on to somebody who did not answer. False: it was stored nowhere. */
+  /** A refusal. `maybe` is true if the attempt was forwarded to a node that did not reply, and false if it was certainly not stored. */
   | {
       readonly type: 'refused'
       readonly code: RefusalCode
       readonly why: string
       readonly maybe: boolean
-      /** What it knows of the membership, where it was asked to change that. */
-      readonly history?: readonly Change[]
+      /** The node's membership history, in a reply to a membership change. */
+      readonly history?: readonly RingChange[]
     }
-  | { readonly type: 'map'; readonly history: readonly Change[] }
-  /** A join or a leave is recorded; it spreads from here. */
-  | { readonly type: 'changed'; readonly node: EndpointId; readonly history?: readonly Change[] }
+  | { readonly type: 'map'; readonly history: readonly RingChange[] }
+  /** The join or leave is recorded, and will spread by gossip. */
+  | { readonly type: 'changed'; readonly node: EndpointId; readonly history?: readonly RingChange[] }
 )
 
 /**
- * `siblings`: more than the limit. `malformed`: the request makes no sense. `not-here`: this node is no member, or found nobody to
- * coordinate. `overloaded`: it has too much to do. `no-change`: the join or leave cannot be. `no-member`: who shall leave is none.
- * `silent`: who shall leave does not answer.
+ * Reasons for a refusal:
+ * - `siblings`: the sibling limit would be exceeded.
+ * - `not-here`: the node is not a member, or found no coordinator.
+ * - `no-change`: the join or leave is not possible.
+ * - `no-member`, `silent`: the node that should leave is not a member, or does not reply.
  */
 export type RefusalCode = 'siblings' | 'too-large' | 'malformed' | 'not-here' | 'overloaded' | 'no-change' | 'no-member' | 'silent'
 
-/** Refusals that another node may not repeat. */
-export const TRY_ELSEWHERE: readonly RefusalCode[] = ['not-here', 'overloaded']
+/** Refusals after which the client tries another node. */
+export const RETRYABLE_REFUSALS: readonly RefusalCode[] = ['not-here', 'overloaded']

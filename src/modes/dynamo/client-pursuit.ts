@@ -1,64 +1,67 @@
 /**
- * One request asked until it is answered: of one node, and when that is silent for a while of the next as well. Every attempt says the
- * same, so that whichever comes true comes true once; and every attempt's answer counts until the end.
+ * Retries one client request on successive nodes until a reply or the deadline. All attempts carry the same idempotent request, and a late
+ * reply to an earlier attempt is still accepted.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
-import { readAnswer } from './client-answers.ts'
-import { type ClientAnswer, type ClientRequest, TRY_ELSEWHERE } from './client-protocol.ts'
-import type { Body } from './house.ts'
+import { parseClientReply } from './client-answers.ts'
+import { type DynamoReply, type DynamoRequest, RETRYABLE_REFUSALS } from './client-protocol.ts'
+import type { MessageBody } from './house.ts'
 
-export interface PursuitEnd {
-  /** Null: nothing but silence and refusals that another node may not repeat. */
-  readonly answer: ClientAnswer | null
-  /** Who answered. */
+export interface RequestOutcome {
+  /** The final reply, or null if there were only timeouts and retryable refusals. */
+  readonly answer: DynamoReply | null
+  /** The node that sent the final reply. */
   readonly from: EndpointId | null
   /** The last refusal, if there was one. */
-  readonly refusal: Extract<ClientAnswer, { type: 'refused' }> | null
-  /** Whether every attempt was answered, and each by a node that says it stored nothing: no attempt at all among them. */
+  readonly refusal: Extract<DynamoReply, { type: 'refused' }> | null
+  /** Whether every attempt was refused by a node that stored nothing. Also true if no attempt was made. */
   readonly nothingStored: boolean
   readonly attempts: number
 }
 
-export interface PursuitOptions {
-  readonly request: ClientRequest
+export interface RetryingRequestOptions {
+  readonly request: DynamoRequest
   readonly deadlineUs: number
-  /** How long a node may be silent until the next one is asked. */
-  readonly patienceUs: number
+  /** How long to wait for a node before trying the next one. */
+  readonly attemptTimeoutUs: number
   readonly random: Random
   now(): number
-  /** Those that may be asked now, best first. */
-  order(): readonly EndpointId[]
-  ask(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void): void
+  /** Returns the nodes that may be tried now, best first. */
+  candidates(): readonly EndpointId[]
+  ask(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
   after(delayUs: number, run: () => void): () => void
-  silent(node: EndpointId): void
-  /** Every answer that can be read, those that come too late to matter aside. */
-  heard(node: EndpointId, answer: ClientAnswer): void
-  end(end: PursuitEnd): void
+  onTimeout(node: EndpointId): void
+  /** Called for every well-formed reply that arrives before the request ends. */
+  onReply(node: EndpointId, reply: DynamoReply): void
+  onEnd(outcome: RequestOutcome): void
 }
 
-const FIRST_PAUSE_US = 20_000
-const LONGEST_PAUSE_US = 200_000
-const LONGEST_PATIENCE_US = 2_000_000
-/** Once all that was tried was refused, nothing is tried again this close to the deadline: its answer may come too late. */
+const INITIAL_BACKOFF_US = 20_000
+const MAX_BACKOFF_US = 200_000
+const MAX_ATTEMPT_TIMEOUT_US = 2_000_000
+/**
+ * If all attempts so far were refused, no retry starts this close to the deadline: a late reply would make a definite failure
+ * indeterminate.
+ */
 const LAST_ATTEMPT_US = 100_000
 
-export class Pursuit {
-  readonly #options: PursuitOptions
-  readonly #callOffEnd: () => void
+export class RetryingRequest {
+  readonly #options: RetryingRequestOptions
+  readonly #cancelDeadline: () => void
   readonly #tried = new Set<EndpointId>()
-  #callOffNext: () => void = () => {}
+  #cancelNextAttempt: () => void = () => {}
   #attempts = 0
   #refused = 0
-  #silences = 0
+  #timeouts = 0
   #rounds = 0
-  #newest: EndpointId | null = null
-  #refusal: PursuitEnd['refusal'] = null
-  #over = false
+  #currentTarget: EndpointId | null = null
+  #refusal: RequestOutcome['refusal'] = null
+  #isDone = false
 
-  constructor(options: PursuitOptions) {
+  constructor(options: RetryingRequestOptions) {
     this.#options = options
-    this.#callOffEnd = options.after(options.deadlineUs - options.now(), () => this.#end(null, null))
+    this.#cancelDeadline = options.after(options.deadlineUs - options.now(), () => this.#end(null, null))
     this.#attempt()
   }
 
@@ -66,43 +69,42 @@ export class Pursuit {
     return this.#refused === this.#attempts
   }
 
-  /** What was asked of a node that may be asked no more will perhaps stay unanswered: ask another now. */
-  reachChanged(mayAsk: (node: EndpointId) => boolean): void {
-    if (this.#over || (this.#newest !== null && mayAsk(this.#newest))) return
-    this.#callOffNext()
+  /** Moves on to another node at once if the current target is no longer reachable. */
+  onReachChanged(isReachable: (node: EndpointId) => boolean): void {
+    if (this.#isDone || (this.#currentTarget !== null && isReachable(this.#currentTarget))) return
+    this.#cancelNextAttempt()
     this.#attempt()
   }
 
-  /** Nobody waits for it any more. */
   giveUp(): void {
     this.#end(null, null)
   }
 
   #attempt(): void {
-    const { request, deadlineUs, random, now, ask, after, silent } = this.#options
+    const { request, deadlineUs, random, now, ask, after, onTimeout } = this.#options
     if (this.#refused > 0 && this.#nothingStored && deadlineUs - now() < LAST_ATTEMPT_US) return
-    const target = this.#choose()
+    const target = this.#chooseTarget()
     if (target === null) {
-      this.#newest = null
-      this.#callOffNext = after(this.#pauseUs(), () => this.#attempt())
+      this.#currentTarget = null
+      this.#cancelNextAttempt = after(this.#backoffUs(), () => this.#attempt())
       return
     }
     this.#attempts++
-    this.#newest = target
-    const patience = Math.min(this.#options.patienceUs * 1.5 ** Math.min(this.#silences, 8), LONGEST_PATIENCE_US)
-    this.#callOffNext = after(patience * (0.9 + random.next() / 5), () => {
-      this.#silences++
-      silent(target)
+    this.#currentTarget = target
+    const attemptUs = Math.min(this.#options.attemptTimeoutUs * 1.5 ** Math.min(this.#timeouts, 8), MAX_ATTEMPT_TIMEOUT_US)
+    this.#cancelNextAttempt = after(attemptUs * (0.9 + random.next() / 5), () => {
+      this.#timeouts++
+      onTimeout(target)
       this.#attempt()
     })
     ask(target, { ...request }, deadlineUs - now(), (body) => {
-      if (body !== null && !this.#over) this.#hear(target, body)
+      if (body !== null && !this.#isDone) this.#handleReply(target, body)
     })
   }
 
-  /** The best that was not tried in this round; after a whole round the next begins. */
-  #choose(): EndpointId | null {
-    const order = this.#options.order()
+  /** Returns the best node not yet tried in this round, and starts a new round when all have been tried. */
+  #chooseTarget(): EndpointId | null {
+    const order = this.#options.candidates()
     const next = order.find((node) => !this.#tried.has(node))
     const target = next ?? order[0] ?? null
     if (next === undefined) {
@@ -113,42 +115,42 @@ export class Pursuit {
     return target
   }
 
-  #hear(from: EndpointId, body: Body): void {
-    const answer = readAnswer(body)
-    if (answer !== null) this.#options.heard(from, answer)
-    if (answer === null || (answer.type === 'refused' && TRY_ELSEWHERE.includes(answer.code))) {
-      if (answer !== null) this.#refusal = answer
-      if (answer !== null && !answer.maybe) this.#refused++
-      if (from === this.#newest) this.#tryElsewhere()
+  #handleReply(from: EndpointId, body: MessageBody): void {
+    const reply = parseClientReply(body)
+    if (reply !== null) this.#options.onReply(from, reply)
+    if (reply === null || (reply.type === 'refused' && RETRYABLE_REFUSALS.includes(reply.code))) {
+      if (reply !== null) this.#refusal = reply
+      if (reply !== null && !reply.maybe) this.#refused++
+      if (from === this.#currentTarget) this.#tryElsewhere()
       return
     }
-    if (answer.type === 'refused') {
-      this.#refusal = answer
-      if (!answer.maybe) this.#refused++
+    if (reply.type === 'refused') {
+      this.#refusal = reply
+      if (!reply.maybe) this.#refused++
     }
-    if (answer.type === 'unmet' && !answer.maybe) this.#refused++
-    this.#end(answer, from)
+    if (reply.type === 'unmet' && !reply.maybe) this.#refused++
+    this.#end(reply, from)
   }
 
-  /** At once while there is somebody new to ask. */
+  /** Retries at once if an untried node remains, otherwise after a backoff. */
   #tryElsewhere(): void {
-    this.#callOffNext()
-    this.#newest = null
-    if (this.#options.order().some((node) => !this.#tried.has(node))) this.#attempt()
-    else this.#callOffNext = this.#options.after(this.#pauseUs(), () => this.#attempt())
+    this.#cancelNextAttempt()
+    this.#currentTarget = null
+    if (this.#options.candidates().some((node) => !this.#tried.has(node))) this.#attempt()
+    else this.#cancelNextAttempt = this.#options.after(this.#backoffUs(), () => this.#attempt())
   }
 
-  #pauseUs(): number {
-    return Math.min(FIRST_PAUSE_US * 1.5 ** Math.min(this.#rounds, 8), LONGEST_PAUSE_US) * (0.75 + this.#options.random.next() / 2)
+  #backoffUs(): number {
+    return Math.min(INITIAL_BACKOFF_US * 1.5 ** Math.min(this.#rounds, 8), MAX_BACKOFF_US) * (0.75 + this.#options.random.next() / 2)
   }
 
-  #end(answer: ClientAnswer | null, from: EndpointId | null): void {
-    if (this.#over) return
-    this.#over = true
-    this.#callOffNext()
-    this.#callOffEnd()
-    this.#options.end({
-      answer,
+  #end(reply: DynamoReply | null, from: EndpointId | null): void {
+    if (this.#isDone) return
+    this.#isDone = true
+    this.#cancelNextAttempt()
+    this.#cancelDeadline()
+    this.#options.onEnd({
+      answer: reply,
       from,
       refusal: this.#refusal,
       nothingStored: this.#nothingStored,

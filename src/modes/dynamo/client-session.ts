@@ -1,42 +1,42 @@
-/** What a client holds of each key, from its reads and its acknowledged writes. Of the keys used least lately it forgets. */
+/** A client's LRU cache of the causal context of each key, fed by its reads and acknowledged writes. */
 
-import { type Held, HOLDS_NOTHING } from './context.ts'
-import { byText, covers, union } from './versions/causality.ts'
+import { type ClientContext, EMPTY_CONTEXT } from './context.ts'
+import { byText, coversContext, unionContexts } from './versions/causality.ts'
 
-const MOST_KEYS = 1_000
-/** A context travels with every write, and who writes blindly gathers events without end. */
-const MOST_DOTS = 32
-/** Forgetting names would make a write look as if it had replaced less than it did. */
-const MOST_OPS = 1_024
+const MAX_KEYS = 1_000
+/** Bounds a context, which is sent with every write and would grow without limit under blind writes. */
+const MAX_DOTS = 32
+/** This limit is generous, because dropping write ids makes a write appear to supersede less than it did. */
+const MAX_OPS = 1_024
 
-export class ClientSession {
-  readonly #held = new Map<string, Held>()
+export class ContextCache {
+  readonly #contexts = new Map<string, ClientContext>()
 
-  get(key: string): Held | null {
-    return this.#held.get(key) ?? null
+  get(key: string): ClientContext | null {
+    return this.#contexts.get(key) ?? null
   }
 
-  /** What a read found joins what was held; what was held and not found has been replaced, if the read knows of it. */
-  read(key: string, found: Held): Held {
-    const before = this.#held.get(key) ?? HOLDS_NOTHING
-    if (covers(found.causality, before.causality)) return this.#keep(key, found)
-    const causality = union(before.causality, found.causality)
-    // What has to be forgotten is forgotten by name too: a write must not say that it replaced what its context no longer holds.
-    if (causality.dots.length > MOST_DOTS) return this.#keep(key, found)
-    return this.#keep(key, { causality, ops: [...new Set([...before.ops, ...found.ops])].sort(byText).slice(0, MOST_OPS) })
+  /** Merges the context of a read into the cached one, or replaces the cached one if the read covers it. */
+  recordRead(key: string, found: ClientContext): ClientContext {
+    const before = this.#contexts.get(key) ?? EMPTY_CONTEXT
+    if (coversContext(found.causality, before.causality)) return this.#remember(key, found)
+    const causality = unionContexts(before.causality, found.causality)
+    // Drop the write ids together with the dots: a write must not claim to supersede versions that are not in its context.
+    if (causality.dots.length > MAX_DOTS) return this.#remember(key, found)
+    return this.#remember(key, { causality, ops: [...new Set([...before.ops, ...found.ops])].sort(byText).slice(0, MAX_OPS) })
   }
 
-  /** A write with what this session held replaced all that; any other one stands beside it. */
-  wrote(key: string, over: Held | null, made: Held): Held {
-    const before = this.#held.get(key)
-    return before === undefined || before === over ? this.#keep(key, made) : this.read(key, made)
+  /** Records an acknowledged write. Its context replaces the cached one if the write was based on that, and is merged in otherwise. */
+  recordWrite(key: string, sent: ClientContext | null, received: ClientContext): ClientContext {
+    const before = this.#contexts.get(key)
+    return before === undefined || before === sent ? this.#remember(key, received) : this.recordRead(key, received)
   }
 
-  #keep(key: string, held: Held): Held {
-    this.#held.delete(key)
-    this.#held.set(key, held)
-    const [oldest] = this.#held.keys()
-    if (this.#held.size > MOST_KEYS && oldest !== undefined) this.#held.delete(oldest)
-    return held
+  #remember(key: string, context: ClientContext): ClientContext {
+    this.#contexts.delete(key)
+    this.#contexts.set(key, context)
+    const [oldest] = this.#contexts.keys()
+    if (this.#contexts.size > MAX_KEYS && oldest !== undefined) this.#contexts.delete(oldest)
+    return context
   }
 }

@@ -1,91 +1,91 @@
 /**
- * The client role: one operation at a time; what it holds of each key goes with every write (the context, §4.4). A retry says the same
- * as the first attempt, so that an operation counts once however often it is asked for.
+ * The Dynamo client. It runs one operation at a time and sends its causal context with every write (Dynamo §4.4). Retries repeat the same
+ * request, so an operation takes effect once.
  */
 import { assert, unreachable } from '../../machine/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
 import { DisklessMachine } from '../diskless.ts'
-import type { ClientRoleOptions } from '../mode.ts'
+import type { ClientMachineOptions } from '../mode.ts'
 import { readFields } from '../shape.ts'
-import { Calls } from './calls.ts'
-import { Job } from './client-job.ts'
-import { ClientMap } from './client-map.ts'
-import { planOf } from './client-plan.ts'
-import type { ClientRequest } from './client-protocol.ts'
-import { Pursuit, type PursuitEnd } from './client-pursuit.ts'
-import { BALANCER, ClientRoute } from './client-route.ts'
-import { ClientSession } from './client-session.ts'
-import type { Body } from './house.ts'
-import { Lives } from './lives.ts'
-import { type DynamoOptions, readOptions, withPatience } from './settings.ts'
+import { DynamoRpcCaller } from './calls.ts'
+import { OperationRunner } from './client-job.ts'
+import { MembershipPoller } from './client-map.ts'
+import { planOperation } from './client-plan.ts'
+import type { DynamoRequest } from './client-protocol.ts'
+import { type RequestOutcome, RetryingRequest } from './client-pursuit.ts'
+import { LOAD_BALANCER_ID, RequestRouter } from './client-route.ts'
+import { ContextCache } from './client-session.ts'
+import type { MessageBody } from './house.ts'
+import { IncarnationFencing } from './lives.ts'
+import { type DynamoOptions, parseDynamoOptions, withTimeoutSetting } from './settings.ts'
 
-const MOST_QUEUED = 1_024
+const MAX_QUEUED = 1_024
 
 export class DynamoClient extends DisklessMachine {
   readonly #id: EndpointId
   #options: DynamoOptions
   readonly #random: Random
-  readonly #route: ClientRoute
-  readonly #map: ClientMap
-  readonly #session = new ClientSession()
-  readonly #lives = new Lives((to, body, patienceUs, done) => this.#calls?.ask(to, body, patienceUs, done))
+  readonly #router: RequestRouter
+  readonly #poller: MembershipPoller
+  readonly #contexts = new ContextCache()
+  readonly #fencing = new IncarnationFencing((to, body, timeoutUs, done) => this.#rpc?.call(to, body, timeoutUs, done))
   readonly #queue: Operation[] = []
-  #calls: Calls | null = null
-  #life = 1
-  #serial = 0
+  #rpc: DynamoRpcCaller | null = null
+  #incarnation = 1
+  #writeCount = 0
   #current: Operation | null = null
-  #pursuit: Pursuit | null = null
+  #activeRequest: RetryingRequest | null = null
 
-  constructor({ id, nodes, settings, random }: ClientRoleOptions) {
+  constructor({ id, nodes, settings, random }: ClientMachineOptions) {
     super()
     assert(nodes.length > 0, 'a client needs a node')
     this.#id = id
-    this.#options = readOptions(settings)
+    this.#options = parseDynamoOptions(settings)
     this.#random = random
-    this.#route = new ClientRoute(nodes, this.#options, random)
-    this.#map = new ClientMap({
-      route: this.#route,
+    this.#router = new RequestRouter(nodes, this.#options, random)
+    this.#poller = new MembershipPoller({
+      route: this.#router,
       everyUs: this.#options.mapPollUs,
       timers: this.timers,
-      ask: (to, body, patienceUs, done) => this.#ask(to, body, patienceUs, done),
+      ask: (to, body, timeoutUs, done) => this.#call(to, body, timeoutUs, done),
     })
   }
 
   inspect(query: InspectQuery): unknown {
     if (query.what !== 'status') return null
-    return { queued: this.#queue.length, busy: this.#current !== null, writes: this.#serial, map: this.#route.digest }
+    return { queued: this.#queue.length, busy: this.#current !== null, writes: this.#writeCount, map: this.#router.digest }
   }
 
-  protected override start(life: number): void {
-    this.#life = life
-    this.#calls = new Calls({
-      token: `${this.#id}.${life}.${this.#random.between(0, 0xffffff).toString(36)}`,
+  protected override start(incarnation: number): void {
+    this.#incarnation = incarnation
+    this.#rpc = new DynamoRpcCaller({
+      idPrefix: `${this.#id}.${incarnation}.${this.#random.between(0, 0xffffff).toString(36)}`,
       timers: this.timers,
       send: (to, message) => this.output.send.push({ to, message }),
-      heard: () => {},
+      onReply: () => {},
     })
   }
 
   protected override receive(from: EndpointId, message: unknown): void {
     const body = readFields(message)
-    if (body !== undefined && typeof body.type === 'string') this.#calls?.receive(from, body as Body)
+    if (body !== undefined && typeof body.type === 'string') this.#rpc?.receive(from, body as MessageBody)
   }
 
   protected override control(control: Control): void {
     switch (control.type) {
       case 'reach':
-        this.#route.limit(control.nodes)
-        if (this.#current?.via === undefined) this.#pursuit?.reachChanged((node) => this.#route.mayAsk(node))
+        this.#router.restrictTo(control.nodes)
+        if (this.#current?.via === undefined) this.#activeRequest?.onReachChanged((node) => this.#router.isReachable(node))
         return
       case 'nodes':
-        this.#route.meet(control.nodes)
+        this.#router.addNodes(control.nodes)
         return
       case 'invoke':
         this.#invoke(control.operation)
         return
       case 'give-up':
-        this.#pursuit?.giveUp()
+        this.#activeRequest?.giveUp()
         return
       case 'set':
         this.#set(control.name, control.value)
@@ -97,19 +97,19 @@ export class DynamoClient extends DisklessMachine {
     }
   }
 
-  /** Only its patience: R, W and the quorum of now are the nodes' to know, unless the operation names its own. */
+  /** Only timeouts can be set on a client. The nodes apply the current R, W and quorum type unless an operation overrides them. */
   #set(name: string, value: string): void {
-    this.#options = withPatience(this.#options, name, value)
+    this.#options = withTimeoutSetting(this.#options, name, value)
   }
 
   #invoke(operation: Operation): void {
-    const plan = planOf(operation, this.#options)
-    const refusal = plan.kind === 'refused' ? plan : this.#queue.length >= MOST_QUEUED ? FULL : null
+    const plan = planOperation(operation, this.#options)
+    const refusal = plan.kind === 'refused' ? plan : this.#queue.length >= MAX_QUEUED ? QUEUE_FULL : null
     if (refusal === null) this.#queue.push(operation)
     else this.output.results.push({ id: operation.id, outcome: 'fail', code: refusal.code, why: refusal.why, attempts: 0 })
   }
 
-  /** Begins what waits. A job that ends at once is followed by the next in the same turn. */
+  /** Starts queued operations until one of them has to wait. */
   protected override work(): void {
     while (this.#current === null) {
       const operation = this.#queue.shift()
@@ -120,65 +120,65 @@ export class DynamoClient extends DisklessMachine {
   }
 
   #begin(operation: Operation): void {
-    const plan = planOf(operation, this.#options)
+    const plan = planOperation(operation, this.#options)
     assert(plan.kind !== 'refused', 'what cannot be done is not queued')
     const deadlineUs = this.nowUs + operation.timeoutUs
-    const job = new Job(operation, plan, {
-      session: this.#session,
+    const runner = new OperationRunner(operation, plan, {
+      session: this.#contexts,
       nextOp: () => this.#nextOp(),
-      mapDigest: () => this.#route.digest,
-      pursue: (request, end) => {
-        this.#pursuit = this.#pursue(operation, deadlineUs, request, end)
+      mapDigest: () => this.#router.digest,
+      sendWithRetry: (request, end) => {
+        this.#activeRequest = this.#sendWithRetry(operation, deadlineUs, request, end)
       },
       finish: (result) => {
         this.#current = null
-        this.#pursuit = null
+        this.#activeRequest = null
         this.output.results.push(result)
       },
     })
-    if (targetOf(operation) === null) this.#map.ready(operation.timeoutUs / 8, () => job.begin())
-    else job.begin()
+    if (fixedTargetOf(operation) === null) this.#poller.whenReady(operation.timeoutUs / 8, () => runner.begin())
+    else runner.begin()
   }
 
-  #pursue(operation: Operation, deadlineUs: number, request: ClientRequest, end: (end: PursuitEnd) => void): Pursuit {
-    const target = targetOf(operation)
+  #sendWithRetry(operation: Operation, deadlineUs: number, request: DynamoRequest, end: (end: RequestOutcome) => void): RetryingRequest {
+    const target = fixedTargetOf(operation)
     const { detectorUs, forwardUs } = this.#options
-    return new Pursuit({
+    return new RetryingRequest({
       request,
       deadlineUs,
-      patienceUs: detectorUs + forwardUs,
+      attemptTimeoutUs: detectorUs + forwardUs,
       random: this.#random,
       now: () => this.nowUs,
-      order: () => (target === null ? this.#route.order(operation.key, this.nowUs) : [target]),
-      ask: (to, body, patienceUs, done) => this.#ask(to, body, patienceUs, done),
+      candidates: () => (target === null ? this.#router.candidatesFor(operation.key, this.nowUs) : [target]),
+      ask: (to, body, timeoutUs, done) => this.#call(to, body, timeoutUs, done),
       after: (delayUs, run) => this.timers.after(delayUs, run),
-      silent: (node) => this.#route.silent(node, this.nowUs),
-      heard: (node, { map }) => {
-        this.#route.answered(node)
-        if (map !== undefined) this.#map.told(node, map)
+      onTimeout: (node) => this.#router.recordTimeout(node, this.nowUs),
+      onReply: (node, { map }) => {
+        this.#router.recordReply(node)
+        if (map !== undefined) this.#poller.noteDigest(node, map)
       },
-      end,
+      onEnd: end,
     })
   }
 
-  #ask(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void): void {
-    assert(this.#calls !== null, 'a client starts before it asks')
-    // Behind the balancer may be any node: it sees to that itself.
-    if (to === BALANCER) this.#calls.ask(to, body, patienceUs, done)
-    else this.#lives.ask(to, body, patienceUs, done)
+  #call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+    assert(this.#rpc !== null, 'a client starts before it asks')
+    // The load balancer picks the node, so it also does the incarnation fencing.
+    if (to === LOAD_BALANCER_ID) this.#rpc.call(to, body, timeoutUs, done)
+    else this.#fencing.call(to, body, timeoutUs, done)
   }
 
-  /** A later life of one client names its writes otherwise: it does not know how many the former made. */
+  /** Returns the next write id. After a restart it includes the incarnation, because the counter starts again. */
   #nextOp(): string {
-    this.#serial++
-    return this.#life === 1 ? `${this.#id}.${this.#serial}` : `${this.#id}.${this.#life}.${this.#serial}`
+    this.#writeCount++
+    return this.#incarnation === 1 ? `${this.#id}.${this.#writeCount}` : `${this.#id}.${this.#incarnation}.${this.#writeCount}`
   }
 }
 
-/** The one node that may be asked; null: it depends on the key. */
-function targetOf({ f, key, via }: Operation): EndpointId | null {
+/** Returns the node to which the operation is pinned, or null if it is routed by key. */
+function fixedTargetOf({ f, key, via }: Operation): EndpointId | null {
   if (f === 'join') return key
   return via ?? (f === 'leave' ? key : null)
 }
 
-const FULL = { code: 'overloaded', why: 'too many operations wait for this client' }
+const QUEUE_FULL = { code: 'overloaded', why: 'too many operations wait for this client' }

@@ -1,89 +1,93 @@
-/** The cluster as the lab sees it from outside: what the nodes said last, and the ring that follows. */
+/** The cluster as the lab sees it from outside: the nodes' latest statuses, and the ring derived from them. */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { ClusterPort, NodeView, Settings } from '../mode.ts'
-import { buildRing, type WholeRing } from './ring/build.ts'
-import { readHistory, showHistory } from './ring/history.ts'
-import type { Change } from './ring/ring.ts'
-import { readOptions } from './settings.ts'
-import { type DynamoStatus, historyOf, statusOf } from './status.ts'
+import type { ClusterInspector, NodeView, Settings } from '../mode.ts'
+import { buildRing, type PartitionedRing } from './ring/build.ts'
+import { formatMembershipHistory, parseMembershipHistory } from './ring/history.ts'
+import type { RingChange } from './ring/ring.ts'
+import { parseDynamoOptions } from './settings.ts'
+import { asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './status.ts'
 
-export interface Seen {
+export interface ReportedStatus {
   readonly id: EndpointId
   readonly status: DynamoStatus
 }
 
-/** Live nodes that have said something. What a dead or sleeping one said last is not what it would say. */
-export function seenOf(nodes: readonly NodeView[]): readonly Seen[] {
+/** Returns the statuses of live nodes. Those of dead or paused nodes are stale and left out. */
+export function liveStatusesOf(nodes: readonly NodeView[]): readonly ReportedStatus[] {
   return nodes.flatMap(({ id, state, status }) => {
-    const said = state === 'live' ? statusOf(status) : null
-    return said === null ? [] : [{ id, status: said }]
+    const parsed = state === 'live' ? asDynamoStatus(status) : null
+    return parsed === null ? [] : [{ id, status: parsed }]
   })
 }
 
-/** The ring by all that any live node knows: where every map will come to, if nothing else happens. Null when nobody says anything. */
-export function ringOf(nodes: readonly NodeView[], settings: Settings): WholeRing | null {
-  const statuses = seenOf(nodes).map(({ status }) => status)
+/**
+ * Returns the ring built from the union of all live nodes' histories, which gossip will converge to. Returns null if no node has a status.
+ */
+export function mergedRingOf(nodes: readonly NodeView[], settings: Settings): PartitionedRing | null {
+  const statuses = liveStatusesOf(nodes).map(({ status }) => status)
   const [first] = statuses
   if (first === undefined) return null
-  const alike = statuses.every(({ mapDigest }) => mapDigest === first.mapDigest)
-  return ringFrom(alike ? readHistory(first.history) : historyOf(statuses), settings)
+  const allAgree = statuses.every(({ mapDigest }) => mapDigest === first.mapDigest)
+  return cachedRingOf(allAgree ? parseMembershipHistory(first.history) : mergedHistoryOf(statuses), settings)
 }
 
-/** The ring as this node sees it. */
-export function ringSeenBy({ history }: DynamoStatus, settings: Settings): WholeRing {
-  return ringFrom(readHistory(history), settings)
+export function ringSeenBy({ history }: DynamoStatus, settings: Settings): PartitionedRing {
+  return cachedRingOf(parseMembershipHistory(history), settings)
 }
 
-const MOST_KEPT = 32
-const kept = new Map<string, WholeRing>()
+const MAX_CACHED_RINGS = 32
+const ringCache = new Map<string, PartitionedRing>()
 
-/** Screens ask four times a second, and the map changes seldom: the last few rings are kept. */
-export function ringFrom(history: readonly Change[], settings: Settings): WholeRing {
-  const options = readOptions(settings)
+/** Builds a ring, with a small cache: screens ask four times a second, and membership rarely changes. */
+export function cachedRingOf(history: readonly RingChange[], settings: Settings): PartitionedRing {
+  const options = parseDynamoOptions(settings)
   const { strategy, partitions, tokens, n, racks } = options
-  const name = JSON.stringify([strategy, partitions, tokens, n, [...racks], showHistory(history)])
-  const known = kept.get(name)
-  if (known !== undefined) return known
-  const made = buildRing(history, options, { distinct: true })
-  if (kept.size >= MOST_KEPT) kept.clear()
-  kept.set(name, made)
-  return made
+  const cacheKey = JSON.stringify([strategy, partitions, tokens, n, [...racks], formatMembershipHistory(history)])
+  const cached = ringCache.get(cacheKey)
+  if (cached !== undefined) return cached
+  const ring = buildRing(history, options, { distinct: true })
+  if (ringCache.size >= MAX_CACHED_RINGS) ringCache.clear()
+  ringCache.set(cacheKey, ring)
+  return ring
 }
 
-/** Whom the live nodes together take to be away: not live, or down for most of those that speak. */
-export function awayFrom(nodes: readonly NodeView[]): ReadonlySet<EndpointId> {
-  const seen = seenOf(nodes)
-  const away = new Set(nodes.filter(({ state }) => state !== 'live').map(({ id }) => id))
+/** Returns the nodes that are not live, or that a majority of the other live nodes consider down. */
+export function unavailableNodesOf(nodes: readonly NodeView[]): ReadonlySet<EndpointId> {
+  const reports = liveStatusesOf(nodes)
+  const unavailable = new Set(nodes.filter(({ state }) => state !== 'live').map(({ id }) => id))
   for (const { id } of nodes) {
-    const others = seen.filter((other) => other.id !== id)
-    const against = others.filter(({ status }) => status.down.includes(id)).length
-    if (against * 2 > others.length) away.add(id)
+    const others = reports.filter((other) => other.id !== id)
+    const downVotes = others.filter(({ status }) => status.down.includes(id)).length
+    if (downVotes * 2 > others.length) unavailable.add(id)
   }
-  return away
+  return unavailable
 }
 
-/** The nodes that keep a key, and those that stand in now: as many as homes are away. */
-export function homesOf(
-  port: ClusterPort,
+/** Returns a key's replicas, and one fallback node for each replica that is unavailable. */
+export function placementOf(
+  port: ClusterInspector,
   key: string,
 ): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] } {
   const nodes = port.nodes()
-  const ring = ringOf(nodes, port.settings)
+  const ring = mergedRingOf(nodes, port.settings)
   if (ring === null) return { homes: [], fallbacks: [] }
   const partition = ring.partitionOf(key)
-  return { homes: ring.homes(partition), fallbacks: standInsOf(ring, partition, awayFrom(nodes)).map(([standIn]) => standIn) }
+  return {
+    homes: ring.replicasOf(partition),
+    fallbacks: fallbacksOf(ring, partition, unavailableNodesOf(nodes)).map(([fallback]) => fallback),
+  }
 }
 
-export type StandIn = readonly [standIn: EndpointId, home: EndpointId]
+export type FallbackPair = readonly [fallback: EndpointId, replica: EndpointId]
 
-/** The first N healthy nodes of the list that are no homes, each with the home that it stands for (§4.6). */
-export function standInsOf(ring: WholeRing, partition: number, away: ReadonlySet<EndpointId>): readonly StandIn[] {
-  const homes = ring.homes(partition)
-  const others = ring.preference(partition).filter((node) => !homes.includes(node) && !away.has(node))
-  return homes
-    .filter((home) => away.has(home))
-    .flatMap((home, i): StandIn[] => {
-      const standIn = others[i]
-      return standIn === undefined ? [] : [[standIn, home]]
+/** Pairs each unavailable replica with the next healthy node further down the preference list (Dynamo §4.6). */
+export function fallbacksOf(ring: PartitionedRing, partition: number, unavailable: ReadonlySet<EndpointId>): readonly FallbackPair[] {
+  const replicas = ring.replicasOf(partition)
+  const others = ring.preferenceListOf(partition).filter((node) => !replicas.includes(node) && !unavailable.has(node))
+  return replicas
+    .filter((replica) => unavailable.has(replica))
+    .flatMap((replica, i): FallbackPair[] => {
+      const fallback = others[i]
+      return fallback === undefined ? [] : [[fallback, replica]]
     })
 }

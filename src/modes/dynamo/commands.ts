@@ -1,21 +1,21 @@
-/** The commands of Dynamo mode: all of them only look. */
-import type { ModeCommandSpec } from '../mode.ts'
+/** The prompt commands of Dynamo mode. All of them are read-only. */
+import type { ViewCommandSpec } from '../mode.ts'
 import { showHints } from './commands/hints.ts'
-import { showKey } from './commands/key.ts'
+import { showKeyPlacement } from './commands/key.ts'
 import { keyFor } from './commands/keyfor.ts'
-import { compareTrees } from './commands/merkle.ts'
+import { compareMerkleTrees } from './commands/merkle.ts'
 import { showRepairs, showRepairsOf } from './commands/repairs.ts'
 import { showRing } from './commands/ring.ts'
 import { showStrategies } from './commands/strategies.ts'
 
-export const commands: readonly ModeCommandSpec[] = [
+export const dynamoCommands: readonly ViewCommandSpec[] = [
   {
     name: 'ring',
     usage: ['ring', 'ring K'],
     help: 'the ring: who keeps what, how evenly, who sees it otherwise; with a key: where it lies and what each node has of it',
     examples: ['ring', 'ring city'],
     args: [{ name: 'K', kind: 'key', optional: true }],
-    run: (port, { K }) => (typeof K === 'string' ? showKey(port, K) : showRing(port)),
+    run: (port, { K }) => (typeof K === 'string' ? showKeyPlacement(port, K) : showRing(port)),
   },
   {
     name: 'keyfor',
@@ -42,7 +42,7 @@ export const commands: readonly ModeCommandSpec[] = [
       { name: 'A', kind: 'nodes' },
       { name: 'B', kind: 'nodes' },
     ],
-    run: (port, { A, B }) => compareTrees(port, nodesIn(A), nodesIn(B)),
+    run: (port, { A, B }) => compareMerkleTrees(port, nodesIn(A), nodesIn(B)),
   },
   {
     name: 'repairs',

@@ -1,59 +1,57 @@
-/**
- * What a client holds of a key, as a text to hand around. Opaque: its parts are nobody's business, and its last one says whether it
- * is whole and of this key.
- */
+/** Encodes a client's causal context as an opaque token. A checksum detects a token that is truncated or belongs to another key. */
 
-import { readActor, readOp } from './shape.ts'
-import { NOTHING, normal } from './versions/causality.ts'
+import { parseActor, parseWriteId } from './shape.ts'
+import { NO_EVENTS, normalizeContext } from './versions/causality.ts'
 import { Hash64 } from './versions/hash.ts'
-import type { Causality, Dot } from './versions.ts'
+import type { CausalContext, Dot } from './versions.ts'
 
-export interface Held {
-  readonly causality: Causality
-  /** The writes that made what is held, by name; what those replaced is not listed. */
+export interface ClientContext {
+  readonly causality: CausalContext
+  /** The ids of the writes whose versions the client has seen, without those that they superseded. */
   readonly ops: readonly string[]
 }
 
-export const HOLDS_NOTHING: Held = { causality: NOTHING, ops: [] }
+export const EMPTY_CONTEXT: ClientContext = { causality: NO_EVENTS, ops: [] }
 
-const LONGEST = 65_536
+const MAX_TOKEN_LENGTH = 65_536
 
-/** `n1:3,n4:1+n1:5~c1.4,c2.1~` and the check: a word without spaces or quotes. */
-export function encodeContext(key: string, { causality, ops }: Held): string {
+/** Encodes as `n1:3,n4:1+n1:5~c1.4,c2.1~CHECKSUM`, without spaces or quotes. */
+export function encodeContext(key: string, { causality, ops }: ClientContext): string {
   const clock = Object.entries(causality.clock).map(([actor, n]) => `${actor}:${n}`)
   const dots = causality.dots.map(({ actor, n }) => `${actor}:${n}`)
   const text = `${clock.join(',')}+${dots.join(',')}~${ops.join(',')}`
-  return `${text}~${checkOf(key, text)}`
+  return `${text}~${checksumOf(key, text)}`
 }
 
-/** Null for garbage, and for the context of another key. */
-export function decodeContext(key: string, text: string): Held | null {
+/** Returns null for a malformed token, or the token of another key. */
+export function decodeContext(key: string, text: string): ClientContext | null {
   const end = text.lastIndexOf('~')
-  if (end < 0 || text.length > LONGEST) return null
-  const whole = text.slice(0, end)
-  if (text.slice(end + 1) !== checkOf(key, whole)) return null
-  const [events = '', names = '', ...more] = whole.split('~')
+  if (end < 0 || text.length > MAX_TOKEN_LENGTH) return null
+  const payload = text.slice(0, end)
+  if (text.slice(end + 1) !== checksumOf(key, payload)) return null
+  const [events = '', names = '', ...more] = payload.split('~')
   const [clockText = '', dotText = '', ...others] = events.split('+')
-  const [clock, dots, ops] = [readDots(clockText), readDots(dotText), words(names)]
-  if (more.length > 0 || others.length > 0 || clock === null || dots === null || ops.some((op) => readOp(op) === undefined)) return null
-  return { causality: normal(new Map(clock.map(({ actor, n }) => [actor, n])), dots), ops }
+  const [clock, dots, ops] = [parseDots(clockText), parseDots(dotText), splitList(names)]
+  if (more.length > 0 || others.length > 0 || clock === null || dots === null || ops.some((op) => parseWriteId(op) === undefined))
+    return null
+  return { causality: normalizeContext(new Map(clock.map(({ actor, n }) => [actor, n])), dots), ops }
 }
 
-function readDots(text: string): readonly Dot[] | null {
+function parseDots(text: string): readonly Dot[] | null {
   const dots: Dot[] = []
-  for (const word of words(text)) {
+  for (const word of splitList(text)) {
     const [actor = '', count = ''] = word.split(':')
-    if (readActor(actor) === undefined || !/^[1-9]\d{0,15}$/.test(count)) return null
+    if (parseActor(actor) === undefined || !/^[1-9]\d{0,15}$/.test(count)) return null
     dots.push({ actor, n: Number(count) })
   }
   return dots
 }
 
-function words(text: string): readonly string[] {
+function splitList(text: string): readonly string[] {
   return text === '' ? [] : text.split(',')
 }
 
-function checkOf(key: string, text: string): string {
+function checksumOf(key: string, text: string): string {
   const hash = new Hash64()
   hash.begin()
   hash.text(key)

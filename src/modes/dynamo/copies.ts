@@ -1,165 +1,165 @@
 /**
- * This node's own copies, all in memory, each change a record: what it keeps of every key, which partition that belongs to, and a hash
- * tree of every partition.
+ * A node's own copies of keys. They live in memory, indexed by partition with one Merkle tree each, and every change is appended to the
+ * write-ahead log.
  */
 
 import { assert } from '../../machine/assert.ts'
 import { reached } from '../../machine/situations.ts'
-import { Graves } from './graves.ts'
-import { Healing } from './healing.ts'
-import type { Cause, Copies, House, StoredRecord } from './house.ts'
+import { PurgedTombstones } from './graves.ts'
+import { RepairLog } from './healing.ts'
+import type { DynamoRecord, NodeContext, ReplicaStore, UpdateCause } from './house.ts'
 import type { MerkleTree } from './merkle.ts'
-import { Minting, remembers } from './minting.ts'
-import type { Thing } from './needed.ts'
+import { ActorIdAllocator, canContinueActor } from './minting.ts'
+import type { RecordSubject } from './needed.ts'
 import { RecentWrites } from './recent-writes.ts'
 import type { Ring } from './ring/ring.ts'
-import { siblingsOf } from './siblings.ts'
+import { countSiblings } from './siblings.ts'
 import { situations } from './situations.ts'
-import { same } from './versions/causality.ts'
-import type { Copy, Version } from './versions.ts'
+import { isSameDot } from './versions/causality.ts'
+import type { KeyCopy, ValueVersion } from './versions.ts'
 import { WriteBuffer } from './write-buffer.ts'
 
-interface Partition {
+interface PartitionIndex {
   readonly keys: Set<string>
   readonly tree: MerkleTree
-  /** Changed since the tree was asked for last: digests cost, and most writes to a key follow another one. */
+  /** Keys changed since the tree was last read. Digests are computed lazily, because they are costly and keys are often rewritten. */
   readonly dirty: Set<string>
 }
 
-export class CopyStore implements Copies {
-  readonly #house: House
+export class InMemoryReplicaStore implements ReplicaStore {
+  readonly #ctx: NodeContext
   readonly #newTree: () => MerkleTree
-  readonly #copies = new Map<string, Copy>()
-  readonly #partitions = new Map<number, Partition>()
-  /** Where the newest record of a key is, while it is not durable. */
-  readonly #pending = new Map<string, number>()
+  readonly #copies = new Map<string, KeyCopy>()
+  readonly #partitions = new Map<number, PartitionIndex>()
+  /** The log position of each key's newest record, until that record is durable. */
+  readonly #unsyncedPositions = new Map<string, number>()
   readonly #buffer: WriteBuffer
-  readonly #minting: Minting
-  readonly #writes = new RecentWrites()
-  readonly #graves: Graves
-  /** Keys of two siblings or more. */
-  readonly #siblings = new Map<string, number>()
-  /** The position of this life's newest record. */
-  #last = 0
-  readonly healing: Healing
+  readonly #actorIds: ActorIdAllocator
+  readonly #recentWrites = new RecentWrites()
+  readonly #purged: PurgedTombstones
+  /** The sibling count of each key that has at least two. */
+  readonly #siblingCounts = new Map<string, number>()
+  /** The log position of the newest record written by this incarnation. */
+  #lastPosition = 0
+  readonly repairLog: RepairLog
 
-  constructor(house: House, newTree: () => MerkleTree) {
-    this.#house = house
+  constructor(ctx: NodeContext, newTree: () => MerkleTree) {
+    this.#ctx = ctx
     this.#newTree = newTree
-    this.healing = new Healing(house)
-    this.#graves = new Graves(house.versioning)
-    this.#minting = new Minting(house.id, (copy, dot) => remembers(copy, dot, house.options))
-    this.#buffer = new WriteBuffer(house, (key, copy) => this.#record(key, copy))
+    this.repairLog = new RepairLog(ctx)
+    this.#purged = new PurgedTombstones(ctx.versioning)
+    this.#actorIds = new ActorIdAllocator(ctx.id, (copy, dot) => canContinueActor(copy, dot, ctx.options))
+    this.#buffer = new WriteBuffer(ctx, (key, copy) => this.#appendRecord(key, copy))
   }
 
-  // -- a part's life
+  // -- NodeComponent
 
-  recover(record: StoredRecord): void {
+  recover(record: DynamoRecord): void {
     if (record.kind === 'copy') {
       this.#copies.set(record.key, record.copy)
-      this.#writes.add(record.key, record.copy.versions)
+      this.#recentWrites.add(record.key, record.copy.versions)
     }
     if (record.kind === 'drop') {
       this.#copies.delete(record.key)
-      if (record.reaped !== null) this.#graves.add(record.key, record.reaped)
+      if (record.reaped !== null) this.#purged.add(record.key, record.reaped)
     }
-    if (record.kind === 'reaped') this.#graves.add(record.key, record.copy)
+    if (record.kind === 'reaped') this.#purged.add(record.key, record.copy)
     if (record.kind === 'made') {
       reached(situations.recoveredCompacted)
-      this.#writes.recover(record.writes)
+      this.#recentWrites.recover(record.writes)
     }
   }
 
-  again(thing: Thing): StoredRecord | null | undefined {
-    if (thing.kind === 'made') return { kind: 'made', writes: this.#writes.record }
-    if (thing.kind !== 'copy' && thing.kind !== 'reaped') return undefined
-    const { kind, key } = thing
-    const copy = kind === 'copy' ? this.get(key) : this.#graves.of(key)
+  currentRecordOf(subject: RecordSubject): DynamoRecord | null | undefined {
+    if (subject.kind === 'made') return { kind: 'made', writes: this.#recentWrites.record }
+    if (subject.kind !== 'copy' && subject.kind !== 'reaped') return undefined
+    const { kind, key } = subject
+    const copy = kind === 'copy' ? this.get(key) : this.#purged.get(key)
     return copy === null ? null : { kind, key, copy }
   }
 
   begin(): void {
-    const { membership } = this.#house
-    this.#index(membership.ring)
+    const { membership } = this.#ctx
+    this.#reindex(membership.ring)
     for (const [key, copy] of this.#copies) this.#countSiblings(key, copy)
     membership.onChange((before, now) => {
-      if (!samePartitions(before, now)) this.#index(now)
+      if (!hasSamePartitions(before, now)) this.#reindex(now)
     })
   }
 
-  // -- Copies
+  // -- ReplicaStore
 
   get size(): number {
     return this.#copies.size
   }
 
-  get(key: string): Copy | null {
+  get(key: string): KeyCopy | null {
     return this.#copies.get(key) ?? null
   }
 
-  take(key: string, copy: Copy, cause: Cause, urgent = false): number | null {
+  merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer = false): number | null {
     const own = this.#copies.get(key)
-    const grave = this.#graves.coverOf(key, copy)
-    if (own !== undefined && grave !== null) return this.#safeAt(key, urgent)
-    // What was deleted comes late: the delete is back with it, for whoever else may have heard of it, and is reaped again.
-    const known = own ?? grave
-    const merged = this.settled(key, known === null ? copy : this.#house.versioning.merge(known, copy))
-    if (own !== undefined && sameCopy(merged, own)) return this.#safeAt(key, urgent)
-    this.healing.note(key, cause)
-    return this.#keep(key, merged, urgent)
+    const tombstone = this.#purged.findSuperseding(key, copy)
+    if (own !== undefined && tombstone !== null) return this.#syncPositionOf(key, bypassBuffer)
+    // A deleted value arrived late. Restore its purged tombstone, so that it reaches any other node with that value and is purged again.
+    const base = own ?? tombstone
+    const merged = this.withoutSupersededDuplicates(key, base === null ? copy : this.#ctx.versioning.merge(base, copy))
+    if (own !== undefined && isSameCopy(merged, own)) return this.#syncPositionOf(key, bypassBuffer)
+    this.repairLog.record(key, cause)
+    return this.#put(key, merged, bypassBuffer)
   }
 
-  actorFor(key: string, base: Copy): string {
-    const { id, bug, life } = this.#house
-    return bug === 'no-incarnation' ? id : this.#minting.nameFor(key, base, life)
+  actorFor(key: string, base: KeyCopy): string {
+    const { id, bug, incarnation: life } = this.#ctx
+    return bug === 'no-incarnation' ? id : this.#actorIds.actorFor(key, base, life)
   }
 
-  minted(key: string, version: Version): void {
-    this.#minting.minted(key, version.dot)
-    this.#writes.add(key, [version])
+  recordVersion(key: string, version: ValueVersion): void {
+    this.#actorIds.recordDot(key, version.dot)
+    this.#recentWrites.add(key, [version])
   }
 
-  settled(key: string, copy: Copy): Copy {
-    this.#writes.add(key, copy.versions)
-    return this.#house.options.versions === 'dotted' ? this.#writes.withoutReplaced(key, copy) : copy
+  withoutSupersededDuplicates(key: string, copy: KeyCopy): KeyCopy {
+    this.#recentWrites.add(key, copy.versions)
+    return this.#ctx.options.versions === 'dotted' ? this.#recentWrites.withoutSuperseded(key, copy) : copy
   }
 
-  madeBefore(key: string, op: string): Version | null {
-    return this.#writes.find(key, op)
+  findRecentWrite(key: string, op: string): ValueVersion | null {
+    return this.#recentWrites.find(key, op)
   }
 
   drop(key: string): void {
-    this.#forget(key, null)
+    this.#remove(key, null)
   }
 
-  reap(key: string): void {
+  purge(key: string): void {
     const copy = this.get(key)
-    if (copy !== null) this.#graves.add(key, copy)
-    this.#forget(key, copy)
+    if (copy !== null) this.#purged.add(key, copy)
+    this.#remove(key, copy)
   }
 
-  reaped(key: string): Copy | null {
-    return this.#graves.of(key)
+  purgedTombstoneOf(key: string): KeyCopy | null {
+    return this.#purged.get(key)
   }
 
-  #forget(key: string, reaped: Copy | null): void {
+  #remove(key: string, purgedCopy: KeyCopy | null): void {
     if (!this.#copies.delete(key)) return
-    this.#buffer.forget(key)
-    this.#siblings.delete(key)
-    const partition = this.#partitions.get(this.#house.membership.ring.partitionOf(key))
+    this.#buffer.delete(key)
+    this.#siblingCounts.delete(key)
+    const partition = this.#partitions.get(this.#ctx.membership.ring.partitionOf(key))
     partition?.keys.delete(key)
     partition?.dirty.add(key)
-    this.#follow(key, this.#house.store({ kind: 'drop', key, reaped }))
+    this.#trackUntilDurable(key, this.#ctx.store({ kind: 'drop', key, reaped: purgedCopy }))
   }
 
   clear(): void {
     for (const key of [...this.#copies.keys()]) this.drop(key)
-    this.#minting.forget()
+    this.#actorIds.startNewGeneration()
   }
 
   flush(): number {
     this.#buffer.flush()
-    return this.#last
+    return this.#lastPosition
   }
 
   keysIn(partition: number): readonly string[] {
@@ -174,88 +174,88 @@ export class CopyStore implements Copies {
     const { tree, dirty } = this.#partition(partition)
     for (const key of dirty) {
       const copy = this.#copies.get(key)
-      tree.set(key, copy === undefined ? null : this.#house.versioning.digest(copy))
+      tree.set(key, copy === undefined ? null : this.#ctx.versioning.digest(copy))
     }
     dirty.clear()
     return tree
   }
 
-  // -- for screens
+  // -- inspection
 
   keys(): IterableIterator<string> {
     return this.#copies.keys()
   }
 
-  /** Writes that were acknowledged and are not on their way to the disk. */
-  get buffered(): number {
+  /** Number of acknowledged writes that are still in the write buffer. */
+  get bufferedCount(): number {
     return this.#buffer.size
   }
 
-  get mostSiblings(): number {
-    let most = this.#copies.size === 0 ? 0 : 1
-    for (const siblings of this.#siblings.values()) most = Math.max(most, siblings)
-    return most
+  get maxSiblings(): number {
+    let max = this.#copies.size === 0 ? 0 : 1
+    for (const siblings of this.#siblingCounts.values()) max = Math.max(max, siblings)
+    return max
   }
 
-  // -- inside
+  // -- internals
 
-  #keep(key: string, copy: Copy, urgent: boolean): number | null {
+  #put(key: string, copy: KeyCopy, bypassBuffer: boolean): number | null {
     assert(
       copy.versions.length > 0 || copy.seen.dots.length > 0 || Object.keys(copy.seen.clock).length > 0,
       'a copy that is kept holds something',
     )
     this.#copies.set(key, copy)
-    const partition = this.#partition(this.#house.membership.ring.partitionOf(key))
+    const partition = this.#partition(this.#ctx.membership.ring.partitionOf(key))
     partition.keys.add(key)
     partition.dirty.add(key)
     this.#countSiblings(key, copy)
-    if (this.#house.options.durability !== 'all' && !urgent) {
+    if (this.#ctx.options.durability !== 'all' && !bypassBuffer) {
       this.#buffer.add(key, copy)
       return null
     }
-    // A durable write takes with it what came before it, so that the disk never holds a later write without an earlier one.
-    this.#buffer.forget(key)
+    // Flush earlier buffered writes first, so that the disk never holds a later write without an earlier one.
+    this.#buffer.delete(key)
     this.#buffer.flush()
-    this.#record(key, copy)
-    return this.#safeAt(key, urgent)
+    this.#appendRecord(key, copy)
+    return this.#syncPositionOf(key, bypassBuffer)
   }
 
-  #record(key: string, copy: Copy): void {
-    this.#follow(key, this.#house.store({ kind: 'copy', key, copy }))
+  #appendRecord(key: string, copy: KeyCopy): void {
+    this.#trackUntilDurable(key, this.#ctx.store({ kind: 'copy', key, copy }))
   }
 
-  #follow(key: string, position: number): void {
-    this.#last = position
-    this.#pending.set(key, position)
-    this.#house.whenDurable(position, () => {
-      if (this.#pending.get(key) === position) this.#pending.delete(key)
+  #trackUntilDurable(key: string, position: number): void {
+    this.#lastPosition = position
+    this.#unsyncedPositions.set(key, position)
+    this.#ctx.whenDurable(position, () => {
+      if (this.#unsyncedPositions.get(key) === position) this.#unsyncedPositions.delete(key)
     })
   }
 
-  /** Where all that is kept of the key is recorded. */
-  #safeAt(key: string, urgent: boolean): number | null {
-    if (urgent && this.#buffer.has(key)) this.#buffer.flush()
-    return this.#buffer.has(key) ? null : (this.#pending.get(key) ?? null)
+  /** Returns the log position that must be durable for the key's copy to be safe, or null if it is durable already or buffered. */
+  #syncPositionOf(key: string, bypassBuffer: boolean): number | null {
+    if (bypassBuffer && this.#buffer.has(key)) this.#buffer.flush()
+    return this.#buffer.has(key) ? null : (this.#unsyncedPositions.get(key) ?? null)
   }
 
-  #countSiblings(key: string, copy: Copy): void {
-    const before = this.#siblings.get(key) ?? 1
-    const now = siblingsOf(copy)
-    if (now > 1) this.#siblings.set(key, now)
-    else this.#siblings.delete(key)
-    const { siblingWarn, siblingLimit } = this.#house.options
-    if (now > siblingWarn && before <= siblingWarn) this.#house.emit('many-siblings', { key, siblings: now, limit: siblingLimit })
+  #countSiblings(key: string, copy: KeyCopy): void {
+    const before = this.#siblingCounts.get(key) ?? 1
+    const now = countSiblings(copy)
+    if (now > 1) this.#siblingCounts.set(key, now)
+    else this.#siblingCounts.delete(key)
+    const { siblingWarn, siblingLimit } = this.#ctx.options
+    if (now > siblingWarn && before <= siblingWarn) this.#ctx.emit('many-siblings', { key, siblings: now, limit: siblingLimit })
   }
 
-  #partition(number: number): Partition {
-    const known = this.#partitions.get(number)
-    if (known !== undefined) return known
-    const partition: Partition = { keys: new Set(), tree: this.#newTree(), dirty: new Set() }
+  #partition(number: number): PartitionIndex {
+    const existing = this.#partitions.get(number)
+    if (existing !== undefined) return existing
+    const partition: PartitionIndex = { keys: new Set(), tree: this.#newTree(), dirty: new Set() }
     this.#partitions.set(number, partition)
     return partition
   }
 
-  #index(ring: Ring): void {
+  #reindex(ring: Ring): void {
     this.#partitions.clear()
     for (const key of this.#copies.keys()) {
       const partition = this.#partition(ring.partitionOf(key))
@@ -265,21 +265,21 @@ export class CopyStore implements Copies {
   }
 }
 
-/** Whether two copies of one key are the same, of which one came of the other: a version's event names all of it. */
-function sameCopy(a: Copy, b: Copy): boolean {
+/** Compares two copies of a key, one derived from the other. Values are not compared, since dot and write id identify a version. */
+function isSameCopy(a: KeyCopy, b: KeyCopy): boolean {
   const [left, right] = [Object.entries(a.seen.clock), b.seen.clock]
   return (
     a.versions.length === b.versions.length &&
     a.seen.dots.length === b.seen.dots.length &&
     left.length === Object.keys(right).length &&
     left.every(([actor, n]) => right[actor] === n) &&
-    a.seen.dots.every((dot, i) => same(b.seen.dots[i], dot)) &&
-    a.versions.every(({ dot, op }, i) => same(b.versions[i]?.dot, dot) && op === b.versions[i]?.op)
+    a.seen.dots.every((dot, i) => isSameDot(b.seen.dots[i], dot)) &&
+    a.versions.every(({ dot, op }, i) => isSameDot(b.versions[i]?.dot, dot) && op === b.versions[i]?.op)
   )
 }
 
-/** Strategies 2 and 3 keep their partitions whoever comes; in strategy 1 every newcomer cuts some in two. */
-function samePartitions(a: Ring, b: Ring): boolean {
+/** Partition boundaries are fixed in strategies 2 and 3, but change with the members in strategy 1. */
+function hasSamePartitions(a: Ring, b: Ring): boolean {
   if (a.partitions !== b.partitions) return false
   return Array.from({ length: a.partitions }, (_, i) => i).every((i) => a.nameOf(i) === b.nameOf(i))
 }

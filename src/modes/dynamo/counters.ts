@@ -1,8 +1,8 @@
-/** What a node counts in its own words since it started: `metrics`, `metric(merkle-hashes)`. */
-import { statusOf } from './status.ts'
+/** The Dynamo counters that a node exposes to `metrics` and `metric(merkle-hashes)`, counted since its start. */
+import { asDynamoStatus } from './status.ts'
 
-/** Told from the first moment on, so that nothing is 0 and no unknown name. */
-const NAMES = [
+/** These counters are always reported, so that one that has not been incremented reads as 0 instead of being unknown. */
+const COUNTER_NAMES = [
   'gossip-rounds',
   'map-changes',
   'forwards',
@@ -27,8 +27,8 @@ const NAMES = [
   'disk-cleanings',
 ] as const
 
-/** Nothing of a node that says nothing. */
-export function counters(status: unknown): Readonly<Record<string, number>> {
-  const said = statusOf(status)
-  return said === null ? {} : { ...Object.fromEntries(NAMES.map((name) => [name, 0])), ...said.counters }
+/** Returns the counters in a node's status, or none if there is no valid status. */
+export function dynamoCounters(status: unknown): Readonly<Record<string, number>> {
+  const parsed = asDynamoStatus(status)
+  return parsed === null ? {} : { ...Object.fromEntries(COUNTER_NAMES.map((name) => [name, 0])), ...parsed.counters }
 }

@@ -1,214 +1,213 @@
 /**
- * Who answers this node (§4.8.3). A peer is up until a question to it has waited for `detector-timeout` and nothing of it was answered
- * meanwhile; only an answer brings it back. The view is this node's own: others may see otherwise, and nobody is told.
+ * The failure detector (Dynamo §4.8.3). A peer is marked down when a request to it has waited for `detector-timeout` without any reply from
+ * it, and up again on a reply. The verdict is local and is not gossiped.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import type { Answer, Body, Detector, House } from './house.ts'
-import { PeerNews } from './peer-news.ts'
+import type { MessageBody, NodeContext, PeerFailureDetector, Respond } from './house.ts'
+import { PeerStatusReporter } from './peer-news.ts'
 
-/** With `detector=swim`: how many others are asked before a peer counts as down. */
-const PROBES = 3
-/** So often, at least, a silent peer is pinged within a detector timeout before it counts as down. */
-const PINGS = 3
-/** Looks are no further apart, so that a shorter timeout, set meanwhile, counts soon. */
-const LONGEST_STEP_US = 500_000
+/** With `detector=swim`, the number of other nodes asked to ping a peer before it is marked down. */
+const INDIRECT_PROBES = 3
+/** Minimum number of pings sent to an unresponsive peer before it is marked down. */
+const PINGS_PER_TIMEOUT = 3
+/** Caps the check interval, so that lowering the timeout at run time takes effect soon. */
+const MAX_CHECK_INTERVAL_US = 500_000
 
-/** A peer that comes and goes is told of so often a minute one by one, then only at powers of ten. */
-const TOLD_A_MINUTE = 4
+/** State changes of a flapping peer are reported this often per minute, and after that only at powers of ten. */
+const MAX_REPORTS_PER_MINUTE = 4
 const MINUTE_US = 60_000_000
 
-/** Peers that are down are pinged so many a detector timeout, all together. */
-const RETRIES = 4
+/** Total number of pings per timeout period, shared among all peers that are down. */
+const DOWN_PINGS_PER_TIMEOUT = 4
 
-interface Watch {
-  /** Since when a question waits with nothing answered; null: none does. */
-  sinceUs: number | null
-  /** Whether it is due to be looked at again. One timer a peer, however many questions. */
-  isTimed: boolean
+interface PeerState {
+  /** When the oldest request since the peer's last reply was sent, or null if there is none. */
+  waitingSinceUs: number | null
+  /** Whether a check is scheduled. There is one timer per peer, however many requests are pending. */
+  hasTimer: boolean
   down: boolean
-  /** Which answer was the last: a probe that was begun before it decides nothing. */
-  answers: number
-  /** How often it went or came since then. */
-  turns: number
-  turnsSinceUs: number
+  /** Number of replies so far. An indirect probe is ignored if a reply arrives while it runs. */
+  replyCount: number
+  /** Number of up/down changes since `flapsSinceUs`. */
+  flaps: number
+  flapsSinceUs: number
 }
 
-export class LocalDetector implements Detector {
-  readonly #house: House
-  readonly #watches = new Map<EndpointId, Watch>()
-  readonly #news: PeerNews
-  /** How many of them are down. */
-  #downs = 0
+export class LocalFailureDetector implements PeerFailureDetector {
+  readonly #ctx: NodeContext
+  readonly #peers = new Map<EndpointId, PeerState>()
+  readonly #reporter: PeerStatusReporter
+  #downCount = 0
 
-  constructor(house: House) {
-    this.#house = house
-    this.#news = new PeerNews(house)
-    house.serve('ping', (_from, _body, answer) => answer({ type: 'pong' }))
-    house.serve('ping-for-me', (from, body, answer) => this.#pingForOther(from, body, answer))
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    this.#reporter = new PeerStatusReporter(ctx)
+    ctx.serve('ping', (_from, _body, reply) => reply({ type: 'pong' }))
+    ctx.serve('ping-for-me', (from, body, reply) => this.#pingForOther(from, body, reply))
   }
 
   get down(): readonly EndpointId[] {
-    return [...this.#watches].filter(([, watch]) => watch.down).map(([peer]) => peer)
+    return [...this.#peers].filter(([, state]) => state.down).map(([peer]) => peer)
   }
 
   get allUp(): boolean {
-    return this.#downs === 0
+    return this.#downCount === 0
   }
 
   isUp(peer: EndpointId): boolean {
-    return this.#watches.get(peer)?.down !== true
+    return this.#peers.get(peer)?.down !== true
   }
 
-  asked(peer: EndpointId): void {
+  recordRequest(peer: EndpointId): void {
     if (!isNode(peer)) return
-    const watch = this.#watch(peer)
-    if (watch.sinceUs !== null || watch.down) return
-    watch.sinceUs = this.#house.nowUs
-    if (!watch.isTimed) this.#lookAgain(peer, watch, this.#stepUs)
+    const state = this.#stateOf(peer)
+    if (state.waitingSinceUs !== null || state.down) return
+    state.waitingSinceUs = this.#ctx.nowUs
+    if (!state.hasTimer) this.#scheduleCheck(peer, state, this.#checkIntervalUs)
   }
 
-  heard(peer: EndpointId): void {
-    const watch = this.#watches.get(peer)
-    if (watch === undefined) return
-    watch.sinceUs = null
-    watch.answers++
-    this.#acquit(peer, watch, 'it answered')
+  recordReply(peer: EndpointId): void {
+    const state = this.#peers.get(peer)
+    if (state === undefined) return
+    state.waitingSinceUs = null
+    state.replyCount++
+    this.#markUp(peer, state, 'it answered')
   }
 
-  /** This node itself stood still: that nobody was heard meanwhile says nothing about them. */
-  stalled(): void {
-    for (const watch of this.#watches.values()) if (watch.sinceUs !== null) watch.sinceUs = this.#house.nowUs
+  /** Restarts all waiting periods after this node was itself paused, so that no peer is blamed for the pause. */
+  onLocalStall(): void {
+    for (const state of this.#peers.values()) if (state.waitingSinceUs !== null) state.waitingSinceUs = this.#ctx.nowUs
   }
 
-  #watch(peer: EndpointId): Watch {
-    const known = this.#watches.get(peer)
-    if (known !== undefined) return known
-    const watch: Watch = { sinceUs: null, isTimed: false, down: false, answers: 0, turns: 0, turnsSinceUs: 0 }
-    this.#watches.set(peer, watch)
-    return watch
+  #stateOf(peer: EndpointId): PeerState {
+    const existing = this.#peers.get(peer)
+    if (existing !== undefined) return existing
+    const state: PeerState = { waitingSinceUs: null, hasTimer: false, down: false, replyCount: 0, flaps: 0, flapsSinceUs: 0 }
+    this.#peers.set(peer, state)
+    return state
   }
 
-  get #stepUs(): number {
-    return Math.min(this.#house.options.detectorUs / (PINGS + 1), LONGEST_STEP_US)
+  get #checkIntervalUs(): number {
+    return Math.min(this.#ctx.options.detectorUs / (PINGS_PER_TIMEOUT + 1), MAX_CHECK_INTERVAL_US)
   }
 
-  #lookAgain(peer: EndpointId, watch: Watch, delayUs: number): void {
-    watch.isTimed = true
-    this.#house.after(delayUs, () => {
-      watch.isTimed = false
-      this.#look(peer, watch)
+  #scheduleCheck(peer: EndpointId, state: PeerState, delayUs: number): void {
+    state.hasTimer = true
+    this.#ctx.after(delayUs, () => {
+      state.hasTimer = false
+      this.#check(peer, state)
     })
   }
 
-  /** While a question waits the peer is pinged a few times, for what waits may be lost, or wait for a slow disk. */
-  #look(peer: EndpointId, watch: Watch): void {
-    const { nowUs, options } = this.#house
-    if (watch.sinceUs === null || watch.down) return
-    const waitedUs = nowUs - watch.sinceUs
+  /** Pings the peer a few times while a request is pending, because that request may be lost or waiting for a slow disk. */
+  #check(peer: EndpointId, state: PeerState): void {
+    const { nowUs, options } = this.#ctx
+    if (state.waitingSinceUs === null || state.down) return
+    const waitedUs = nowUs - state.waitingSinceUs
     if (waitedUs >= options.detectorUs) {
-      this.#silent(peer, watch)
+      this.#onTimeout(peer, state)
       return
     }
-    const step = this.#stepUs
-    this.#lookAgain(peer, watch, Math.min(step - (waitedUs % step), options.detectorUs - waitedUs))
-    if (waitedUs >= step) this.#house.ask(peer, { type: 'ping' }, options.detectorUs, () => {})
+    const step = this.#checkIntervalUs
+    this.#scheduleCheck(peer, state, Math.min(step - (waitedUs % step), options.detectorUs - waitedUs))
+    if (waitedUs >= step) this.#ctx.call(peer, { type: 'ping' }, options.detectorUs, () => {})
   }
 
-  #silent(peer: EndpointId, watch: Watch): void {
-    watch.sinceUs = null
-    if (this.#house.options.detector === 'local') {
-      this.#convict(peer, watch, 'no answer')
+  #onTimeout(peer: EndpointId, state: PeerState): void {
+    state.waitingSinceUs = null
+    if (this.#ctx.options.detector === 'local') {
+      this.#markDown(peer, state, 'no answer')
       return
     }
-    const { answers } = watch
-    this.#askOthers(peer, (asked, heard) => {
-      if (watch.answers !== answers) return
-      if (heard) this.#house.count('indirect-acks')
-      else this.#convict(peer, watch, asked === 0 ? 'no answer, and nobody to ask' : `no answer, nor to ${asked} others`)
+    const { replyCount } = state
+    this.#probeIndirectly(peer, (asked, isAlive) => {
+      if (state.replyCount !== replyCount) return
+      if (isAlive) this.#ctx.count('indirect-acks')
+      else this.#markDown(peer, state, asked === 0 ? 'no answer, and nobody to ask' : `no answer, nor to ${asked} others`)
     })
   }
 
-  #convict(peer: EndpointId, watch: Watch, why: string): void {
-    if (watch.down) return
-    watch.down = true
-    this.#downs++
-    this.#tell('peer-down', peer, watch, why)
-    this.#retryLater(peer, watch)
+  #markDown(peer: EndpointId, state: PeerState, why: string): void {
+    if (state.down) return
+    state.down = true
+    this.#downCount++
+    this.#report('peer-down', peer, state, why)
+    this.#scheduleRecoveryPing(peer, state)
   }
 
-  #acquit(peer: EndpointId, watch: Watch, why: string): void {
-    if (!watch.down) return
-    watch.down = false
-    this.#downs--
-    this.#tell('peer-up', peer, watch, why)
+  #markUp(peer: EndpointId, state: PeerState, why: string): void {
+    if (!state.down) return
+    state.down = false
+    this.#downCount--
+    this.#report('peer-up', peer, state, why)
   }
 
-  /** Programs hear of each change. People not of one who has left the ring, and only now and then of one who comes and goes. */
-  #tell(type: 'peer-down' | 'peer-up', peer: EndpointId, watch: Watch, why: string): void {
-    const { nowUs, membership } = this.#house
-    if (watch.turns === 0 || nowUs - watch.turnsSinceUs > MINUTE_US) {
-      watch.turns = 0
-      watch.turnsSinceUs = nowUs
+  /** Emits an event for every state change. The report for users omits non-members, and is rate-limited for flapping peers. */
+  #report(type: 'peer-down' | 'peer-up', peer: EndpointId, state: PeerState, why: string): void {
+    const { nowUs, membership } = this.#ctx
+    if (state.flaps === 0 || nowUs - state.flapsSinceUs > MINUTE_US) {
+      state.flaps = 0
+      state.flapsSinceUs = nowUs
     }
-    const nth = ++watch.turns
-    this.#house.count(type)
-    this.#house.emit(type, { peer, why })
-    if (!membership.peers.includes(peer) || (nth > TOLD_A_MINUTE && !/^10+$/.test(String(nth)))) return
-    const often = nth > TOLD_A_MINUTE ? `${why}; it changed ${nth} times within a minute` : why
-    this.#news.add(peer, { type: type === 'peer-down' ? 'peers-down' : 'peers-up', why: often })
+    const nth = ++state.flaps
+    this.#ctx.count(type)
+    this.#ctx.emit(type, { peer, why })
+    if (!membership.peers.includes(peer) || (nth > MAX_REPORTS_PER_MINUTE && !/^10+$/.test(String(nth)))) return
+    const reason = nth > MAX_REPORTS_PER_MINUTE ? `${why}; it changed ${nth} times within a minute` : why
+    this.#reporter.add(peer, { type: type === 'peer-down' ? 'peers-down' : 'peers-up', why: reason })
   }
 
-  /** One ping a timeout, or less often while many are down, until it is heard or belongs to the ring no more. */
-  #retryLater(peer: EndpointId, watch: Watch): void {
-    const house = this.#house
-    // Were everybody pinged at one pace, a hundred nodes that lost sight of each other for a moment would drown in their pings.
-    const pace = Math.max(1, this.down.length / RETRIES)
-    house.after(house.options.detectorUs * pace, () => {
-      if (!watch.down) return
-      if (!house.membership.peers.includes(peer)) {
-        this.#watches.delete(peer)
-        // What others still say of it finds nothing to bring back.
-        watch.down = false
-        this.#downs--
+  /** Pings a down peer once per timeout period, or less often if many are down, until it replies or leaves the ring. */
+  #scheduleRecoveryPing(peer: EndpointId, state: PeerState): void {
+    const ctx = this.#ctx
+    // Scale the interval, or a brief outage in a cluster of a hundred nodes would cause a ping storm.
+    const pace = Math.max(1, this.down.length / DOWN_PINGS_PER_TIMEOUT)
+    ctx.after(ctx.options.detectorUs * pace, () => {
+      if (!state.down) return
+      if (!ctx.membership.peers.includes(peer)) {
+        this.#peers.delete(peer)
+        // Clear the flag, so that a pending indirect probe does not mark the forgotten peer as up.
+        state.down = false
+        this.#downCount--
         return
       }
-      house.ask(peer, { type: 'ping' }, house.options.detectorUs, (pong) => {
-        if (pong !== null || house.options.detector === 'local') return
-        this.#askOthers(peer, (_asked, heard) => {
-          if (heard) this.#acquit(peer, watch, 'others hear it')
+      ctx.call(peer, { type: 'ping' }, ctx.options.detectorUs, (pong) => {
+        if (pong !== null || ctx.options.detector === 'local') return
+        this.#probeIndirectly(peer, (_asked, isAlive) => {
+          if (isAlive) this.#markUp(peer, state, 'others hear it')
         })
       })
-      this.#retryLater(peer, watch)
+      this.#scheduleRecoveryPing(peer, state)
     })
   }
 
-  /** SWIM: it may be only our link. If somebody else hears the peer, its silence was the network's. */
-  #askOthers(peer: EndpointId, done: (asked: number, heard: boolean) => void): void {
-    const house = this.#house
-    const others = house.random.shuffle(house.membership.peers.filter((other) => other !== peer && this.isUp(other))).slice(0, PROBES)
+  /** SWIM's indirect probe: if another node can reach the peer, only this node's link to it is faulty. */
+  #probeIndirectly(peer: EndpointId, done: (asked: number, isAlive: boolean) => void): void {
+    const ctx = this.#ctx
+    const others = ctx.random.shuffle(ctx.membership.peers.filter((other) => other !== peer && this.isUp(other))).slice(0, INDIRECT_PROBES)
     if (others.length === 0) {
       done(0, false)
       return
     }
-    let open = others.length
-    let heard = false
+    let outstanding = others.length
+    let isAlive = false
     for (const other of others) {
-      house.ask(other, { type: 'ping-for-me', peer }, 2 * house.options.detectorUs, (answer) => {
-        open--
-        heard ||= answer?.type === 'pong'
-        if (open === 0) done(others.length, heard)
+      ctx.call(other, { type: 'ping-for-me', peer }, 2 * ctx.options.detectorUs, (reply) => {
+        outstanding--
+        isAlive ||= reply?.type === 'pong'
+        if (outstanding === 0) done(others.length, isAlive)
       })
     }
   }
 
-  #pingForOther(from: EndpointId, body: Body, answer: Answer): void {
-    const house = this.#house
+  #pingForOther(from: EndpointId, body: MessageBody, reply: Respond): void {
+    const ctx = this.#ctx
     const { peer } = body
-    if (!isNode(from) || typeof peer !== 'string' || peer === from || !house.membership.peers.includes(peer)) {
-      house.drop('bad-peer')
+    if (!isNode(from) || typeof peer !== 'string' || peer === from || !ctx.membership.peers.includes(peer)) {
+      ctx.drop('bad-peer')
       return
     }
-    house.ask(peer, { type: 'ping' }, house.options.detectorUs, (pong) => answer({ type: pong === null ? 'silence' : 'pong' }))
+    ctx.call(peer, { type: 'ping' }, ctx.options.detectorUs, (pong) => reply({ type: pong === null ? 'silence' : 'pong' }))
   }
 }

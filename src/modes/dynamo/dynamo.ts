@@ -1,26 +1,29 @@
-/** Dynamo mode: a store that always takes writes, keeps every key on N nodes of a ring, and leaves what conflicts to its readers. */
+/**
+ * Dynamo mode: an always-writable store that replicates each key on N nodes of a consistent-hashing ring, and leaves conflict resolution to
+ * readers.
+ */
 import { PROBE_KEY } from '../../machine/ids.ts'
 import type { DataOptionSpec, Mode, Settings } from '../mode.ts'
-import { Balancer } from './balancer.ts'
+import { DynamoLoadBalancer } from './balancer.ts'
 import { bugs } from './bugs.ts'
 import { DynamoClient } from './client.ts'
-import { OPERATIONS, UNSUPPORTED } from './client-plan.ts'
-import { BALANCER } from './client-route.ts'
-import { homesOf } from './cluster-view.ts'
-import { commands } from './commands.ts'
-import { counters } from './counters.ts'
-import { face, ring } from './face.ts'
+import { DYNAMO_OPERATIONS, UNSUPPORTED_OPERATIONS } from './client-plan.ts'
+import { LOAD_BALANCER_ID } from './client-route.ts'
+import { placementOf } from './cluster-view.ts'
+import { dynamoCommands } from './commands.ts'
+import { dynamoCounters } from './counters.ts'
+import { dynamoStatusRow, ringPictureOf } from './face.ts'
 import { glossary } from './glossary.ts'
-import { liveChecks } from './live-checks.ts'
+import { dynamoLiveChecks } from './live-checks.ts'
 import { DynamoNode } from './node.ts'
-import { predict } from './predict.ts'
-import { askKeys } from './questions.ts'
-import { presets, readOptions, refuse, settings } from './settings.ts'
+import { predictDynamoHealth } from './predict.ts'
+import { fetchAllKeys } from './questions.ts'
+import { parseDynamoOptions, presets, settings, validateDynamoSettings } from './settings.ts'
 import { situations } from './situations.ts'
-import { statusOf } from './status.ts'
-import { keySubjects, subjects, summarize } from './view.ts'
-import { DynamoWatch } from './watch.ts'
-import { describe } from './words.ts'
+import { asDynamoStatus } from './status.ts'
+import { dynamoKeySubjects, dynamoSubjects, summarizeDynamoCluster } from './view.ts'
+import { DynamoLiveInvariants } from './watch.ts'
+import { describeDynamoEvent } from './words.ts'
 
 const READS = ['get', 'del', 'append', 'resolve']
 const WRITES = ['put', 'del', 'append', 'resolve']
@@ -39,7 +42,7 @@ const dataOptions: readonly DataOptionSpec[] = [
   { name: 'context', kind: 'text', help: 'what it replaces, by the context that a get answered in a program', operations: ['put', 'del'] },
 ]
 
-/** The probe asks about so many keys that nobody writes, one after the other: they lie all around the ring. */
+/** The health probe cycles through this many keys, which are never written and are spread around the ring. */
 const PROBE_KEYS = 256
 
 export const dynamo: Mode = {
@@ -55,34 +58,35 @@ export const dynamo: Mode = {
   glossary,
   bugs,
   situations: Object.values(situations),
-  // What a write holds while it waits for its replicas dies young then: a tenth less processor time a put where all cores are busy.
-  youngMb: 16,
-  operations: OPERATIONS,
-  unsupported: UNSUPPORTED,
-  refills: true,
+  // With this size of V8's young generation, the state of a pending write dies young. That saves 10 % of CPU per put when all cores are
+  // busy.
+  semiSpaceMb: 16,
+  operations: DYNAMO_OPERATIONS,
+  unsupported: UNSUPPORTED_OPERATIONS,
+  refillsAfterDiskLoss: true,
   createNode: (options) => new DynamoNode(options),
   createClient: (options) => new DynamoClient(options),
-  helperKinds: [{ letter: 'b', name: 'load balancer', inPath: true }],
-  helpers: (given) => (readOptions(given).coordination === 'server' ? [BALANCER] : []),
-  createHelper: (options) => new Balancer(options),
-  refuse,
+  helperKinds: [{ letter: 'b', name: 'load balancer', inRequestPath: true }],
+  helpers: (given) => (parseDynamoOptions(given).coordination === 'server' ? [LOAD_BALANCER_ID] : []),
+  createHelper: (options) => new DynamoLoadBalancer(options),
+  validateSettings: validateDynamoSettings,
   probeKey: (turn) => `${PROBE_KEY}${turn % PROBE_KEYS}`,
-  predict,
-  settlesMs: (given: Settings) => (4 * readOptions(given).detectorUs) / 1_000,
-  subjects,
-  keySubjects,
-  commands,
-  liveChecks,
-  newestKeys: askKeys,
+  predictHealth: predictDynamoHealth,
+  settleTimeMs: (given: Settings) => (4 * parseDynamoOptions(given).detectorUs) / 1_000,
+  subjects: dynamoSubjects,
+  keySubjects: dynamoKeySubjects,
+  viewCommands: dynamoCommands,
+  liveChecks: dynamoLiveChecks,
+  recentKeys: fetchAllKeys,
   dataOptions,
-  departure: (status) => statusOf(status)?.departure ?? null,
-  homes: homesOf,
-  readsFrom: () => 'several',
-  counters,
-  summarize,
-  face,
-  ring,
-  watch: () => new DynamoWatch(),
-  describe,
-  checks: ['nothing-lost'],
+  leaveProgress: (status) => asDynamoStatus(status)?.departure ?? null,
+  homes: placementOf,
+  readSource: () => 'several',
+  counters: dynamoCounters,
+  summarize: summarizeDynamoCluster,
+  statusRow: dynamoStatusRow,
+  ringLayout: ringPictureOf,
+  createInvariantWatch: () => new DynamoLiveInvariants(),
+  describeEvent: describeDynamoEvent,
+  finalChecks: ['nothing-lost'],
 }

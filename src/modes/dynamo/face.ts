@@ -1,34 +1,34 @@
-/** A Dynamo node in its row, and the ring by its owners. */
-import { byNumber, isHelper } from '../../machine/ids.ts'
-import type { Face, RingPicture, Weight } from '../face.ts'
+/** A Dynamo node's row in the status table, and the picture of the ring's owners. */
+import { compareIds, isHelper } from '../../machine/ids.ts'
+import type { NodeStatusRow, RingLayout, RoleClass } from '../face.ts'
 import type { NodeView, Settings, StatusFact } from '../mode.ts'
-import { ringOf } from './cluster-view.ts'
-import { repairCounts } from './commands/repairs.ts'
-import { type DynamoStatus, statusOf } from './status.ts'
-import { hintsOf } from './view.ts'
+import { mergedRingOf } from './cluster-view.ts'
+import { formatRepairCounts } from './commands/repairs.ts'
+import { asDynamoStatus, type DynamoStatus } from './status.ts'
+import { totalHintsOf } from './view.ts'
 
 const UNKNOWN = '–'
 
-export function face(node: NodeView): Face {
+export function dynamoStatusRow(node: NodeView): NodeStatusRow {
   if (isHelper(node.id)) return { role: 'balancer', weight: 'none', facts: [], strip: null }
-  const status = statusOf(node.status ?? node.lastStatus)
-  const awake = node.state === 'live' ? status : null
-  const { role, weight } = awake === null ? NOT_KNOWN : placeOf(awake)
+  const status = asDynamoStatus(node.status ?? node.lastStatus)
+  const liveStatus = node.state === 'live' ? status : null
+  const { role, weight } = liveStatus === null ? UNKNOWN_ROLE : roleOf(liveStatus)
   return { role, weight, facts: factsOf(status), strip: null }
 }
 
-interface Place {
+interface RoleLabel {
   readonly role: string | null
-  readonly weight: Weight
+  readonly weight: RoleClass
 }
 
-const NOT_KNOWN: Place = { role: null, weight: 'none' }
+const UNKNOWN_ROLE: RoleLabel = { role: null, weight: 'none' }
 
 /**
- * `joining`: it came last and its partitions still come. `fetching`: partitions come to a member, since another came or left, or its disk was
- * lost. `leaving`: it is no member any more and still hands over.
+ * Derives a node's role. `joining`: the newest member, still receiving partitions. `fetching`: another member that is receiving partitions,
+ * after a ring change or a disk loss. `leaving`: no longer a member, but still handing off data.
  */
-function placeOf({ id, isMember, incoming, outgoing, keys, history }: DynamoStatus): Place {
+function roleOf({ id, isMember, incoming, outgoing, keys, history }: DynamoStatus): RoleLabel {
   const newest = history.split(' ').at(-1) ?? ''
   if (isMember && incoming > 0) return { role: newest.startsWith(`+${id}.`) ? 'joining' : 'fetching', weight: 'seek' }
   if (isMember) return { role: 'member', weight: 'plain' }
@@ -39,19 +39,19 @@ function placeOf({ id, isMember, incoming, outgoing, keys, history }: DynamoStat
 function factsOf(status: DynamoStatus | null): readonly StatusFact[] {
   if (status === null) return ['keys', 'hints', 'siblings', 'down', 'moving', 'repairs'].map((name) => ({ name, value: UNKNOWN }))
   const { keys, siblings, down, incoming, outgoing } = status
-  const hints = hintsOf(status)
+  const hints = totalHintsOf(status)
   return [
     { name: 'keys', value: String(keys) },
     { name: 'hints', value: String(hints), ...warnIf(hints > 0) },
-    // A version alone has no siblings.
+    // A single version is shown as zero siblings.
     { name: 'siblings', value: String(siblings > 1 ? siblings : 0), ...warnIf(siblings > 1) },
     {
       name: 'down',
-      value: down.length === 0 ? 'none' : down.length > 4 ? `${down.length} nodes` : [...down].sort(byNumber).join(),
+      value: down.length === 0 ? 'none' : down.length > 4 ? `${down.length} nodes` : [...down].sort(compareIds).join(),
       ...warnIf(down.length > 0),
     },
     { name: 'moving', value: incoming + outgoing === 0 ? 'none' : `${incoming} in ${outgoing} out`, ...warnIf(incoming + outgoing > 0) },
-    { name: 'repairs', value: repairCounts(status.repairs) },
+    { name: 'repairs', value: formatRepairCounts(status.repairs) },
   ]
 }
 
@@ -59,11 +59,11 @@ function warnIf(warn: boolean): Pick<StatusFact, 'warn'> {
   return warn ? { warn } : {}
 }
 
-/** By all that any live node knows of who came and left. */
-export function ring(nodes: readonly NodeView[], settings: Settings): RingPicture | null {
-  const whole = ringOf(nodes, settings)
-  if (whole === null || whole.members.length === 0) return null
-  const place = new Map(whole.members.map((id, i) => [id, i]))
-  const owners = Array.from({ length: whole.partitions }, (_, partition) => place.get(whole.ownerOf(partition) ?? '') ?? 0)
-  return { nodes: whole.members, owners }
+/** Returns the owner of each partition, in the ring merged from all live nodes' histories. */
+export function ringPictureOf(nodes: readonly NodeView[], settings: Settings): RingLayout | null {
+  const merged = mergedRingOf(nodes, settings)
+  if (merged === null || merged.members.length === 0) return null
+  const memberIndex = new Map(merged.members.map((id, i) => [id, i]))
+  const owners = Array.from({ length: merged.partitions }, (_, partition) => memberIndex.get(merged.ownerOf(partition) ?? '') ?? 0)
+  return { nodes: merged.members, owners }
 }

@@ -1,7 +1,7 @@
-/** Dynamo's words, for who meets them on the screen first. */
-import type { Term } from '../mode.ts'
+/** Definitions of the Dynamo terms that appear on screen. */
+import type { GlossaryEntry } from '../mode.ts'
 
-export const glossary: readonly Term[] = [
+export const glossary: readonly GlossaryEntry[] = [
   { word: 'ring', means: 'the keys laid on a circle by their hash and cut into partitions; each partition has its nodes' },
   { word: 'home', means: 'one of the N nodes that keep a key: the first N on its preference list' },
   { word: 'preference-list', means: 'the nodes in the order in which they are asked about a key: its homes first, then who stands in' },

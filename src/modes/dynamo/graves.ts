@@ -1,35 +1,32 @@
-/**
- * Deletes that were reaped, kept a while without counting as copies: the network may still hold a message with what they replaced, and
- * whoever forgot all of the key would take that for new.
- */
+/** A bounded cache of recently purged tombstones. Without it, a delayed message with a deleted value would look like a new write. */
 import { isDeleted } from './tombstones.ts'
-import type { Copy, Versioning } from './versions.ts'
+import type { KeyCopy, Versioning } from './versions.ts'
 
-/** The oldest is forgotten first. */
-const MOST_GRAVES = 10_000
+/** The oldest entry is evicted first. */
+const MAX_PURGED = 10_000
 
-export class Graves {
+export class PurgedTombstones {
   readonly #versioning: Versioning
-  readonly #copies = new Map<string, Copy>()
+  readonly #copies = new Map<string, KeyCopy>()
 
   constructor(versioning: Versioning) {
     this.#versioning = versioning
   }
 
-  add(key: string, copy: Copy): void {
+  add(key: string, copy: KeyCopy): void {
     this.#copies.delete(key)
     this.#copies.set(key, copy)
     const [oldest] = this.#copies.keys()
-    if (this.#copies.size > MOST_GRAVES && oldest !== undefined) this.#copies.delete(oldest)
+    if (this.#copies.size > MAX_PURGED && oldest !== undefined) this.#copies.delete(oldest)
   }
 
-  of(key: string): Copy | null {
+  get(key: string): KeyCopy | null {
     return this.#copies.get(key) ?? null
   }
 
-  /** The reaped delete, if it had replaced every value of this copy. */
-  coverOf(key: string, copy: Copy): Copy | null {
-    const grave = this.of(key)
-    return grave !== null && !isDeleted(copy) && isDeleted(this.#versioning.merge(grave, copy)) ? grave : null
+  /** Returns the key's purged tombstone if it supersedes every value in `copy`, otherwise null. */
+  findSuperseding(key: string, copy: KeyCopy): KeyCopy | null {
+    const tombstone = this.get(key)
+    return tombstone !== null && !isDeleted(copy) && isDeleted(this.#versioning.merge(tombstone, copy)) ? tombstone : null
   }
 }

@@ -1,39 +1,39 @@
-/** By what the copies here became newer: every cause counted, and those that mend what a client's own write had missed told one by one. */
-import type { Cause, House } from './house.ts'
+/** Counts the updates to a node's copies by cause, and remembers the recent repairs (hints, read repair, anti-entropy and transfers). */
+import type { NodeContext, UpdateCause } from './house.ts'
 
-/** `atUs`: of this node's time. */
-interface Healed {
+/** `atUs` is on this node's clock. */
+interface RepairEntry {
   readonly key: string
-  readonly cause: Cause
+  readonly cause: UpdateCause
   readonly atUs: number
 }
 
-const MOST_HEALED = 500
-const TOLD_EACH = 5
-const HEALING: ReadonlySet<Cause> = new Set<Cause>(['hint', 'read-repair', 'merkle', 'transfer'])
+const MAX_ENTRIES = 500
+const FIRST_EVENTS = 5
+const REPAIR_CAUSES: ReadonlySet<UpdateCause> = new Set<UpdateCause>(['hint', 'read-repair', 'merkle', 'transfer'])
 
-export class Healing {
-  readonly #house: House
-  readonly causes = new Map<Cause, number>()
-  #healed: Healed[] = []
+export class RepairLog {
+  readonly #ctx: NodeContext
+  readonly countsByCause = new Map<UpdateCause, number>()
+  #entries: RepairEntry[] = []
 
-  constructor(house: House) {
-    this.#house = house
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
   }
 
-  /** The newest last. */
-  get newest(): readonly Healed[] {
-    return this.#healed.slice(-MOST_HEALED)
+  /** The most recent repairs, newest last. */
+  get recent(): readonly RepairEntry[] {
+    return this.#entries.slice(-MAX_ENTRIES)
   }
 
-  note(key: string, cause: Cause): void {
-    const nth = (this.causes.get(cause) ?? 0) + 1
-    this.causes.set(cause, nth)
-    if (!HEALING.has(cause)) return
-    this.#house.count(`healed-${cause}`)
-    // The first few one by one, then only that they go on: an event costs more than a copy.
-    if (nth <= TOLD_EACH || /^10+$/.test(String(nth))) this.#house.emit('healed', { key, cause, nth })
-    this.#healed.push({ key, cause, atUs: this.#house.nowUs })
-    if (this.#healed.length >= 2 * MOST_HEALED) this.#healed = this.#healed.slice(-MOST_HEALED)
+  record(key: string, cause: UpdateCause): void {
+    const nth = (this.countsByCause.get(cause) ?? 0) + 1
+    this.countsByCause.set(cause, nth)
+    if (!REPAIR_CAUSES.has(cause)) return
+    this.#ctx.count(`healed-${cause}`)
+    // Emit an event for the first few repairs and then at powers of ten, because an event costs more than the repair.
+    if (nth <= FIRST_EVENTS || /^10+$/.test(String(nth))) this.#ctx.emit('healed', { key, cause, nth })
+    this.#entries.push({ key, cause, atUs: this.#ctx.nowUs })
+    if (this.#entries.length >= 2 * MAX_ENTRIES) this.#entries = this.#entries.slice(-MAX_ENTRIES)
   }
 }

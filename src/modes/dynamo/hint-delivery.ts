@@ -1,213 +1,217 @@
 /**
- * Hints on their way home: every so often a stand-in looks whose home is back, and hands over what it keeps, a few at a time, so that
- * a home is not knocked over by all who stood in for it. One message is under way at a time.
+ * Hint delivery. A fallback node periodically checks which replicas are back, and sends them their hints in rate-limited batches, one batch
+ * at a time, so that a recovering replica is not overloaded.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import { readEndpoint, readFields, readList } from '../shape.ts'
 import type { Hint, HintStore } from './hints.ts'
-import type { Answer, Body, House } from './house.ts'
-import { fitting, type Item, readItems, readPlaces } from './items.ts'
-import { serveKeepers } from './nodes-only.ts'
+import type { MessageBody, NodeContext, Respond } from './house.ts'
+import { type CopyItem, parseCopyItems, parseRefusedIndexes, takeBatch } from './items.ts'
+import { servePeerWrites } from './nodes-only.ts'
 import { situations } from './situations.ts'
 
-const PATIENCE_US = 1_000_000
-/** Items in one delivery, whatever the rate: a tenth of a second of it, within these bounds. */
-const MOST_AT_ONCE = 50
-const LONGEST_STEP_US = 1_000_000
-/** Pauses differ by up to this part, and so does the first look after a start. */
+const TIMEOUT_US = 1_000_000
+/** A batch holds 100 ms worth of `hint-rate`, up to this many hints. */
+const MAX_BATCH_SIZE = 50
+const MAX_SLEEP_US = 1_000_000
+/** Jitter as a fraction of the pause between batches and of the scan interval. */
 const JITTER = 0.5
 
 export class HintDelivery {
-  readonly #house: House
+  readonly #ctx: NodeContext
   readonly #store: HintStore
-  #underWay = false
+  #isDelivering = false
 
-  constructor(house: House, store: HintStore) {
-    this.#house = house
+  constructor(ctx: NodeContext, store: HintStore) {
+    this.#ctx = ctx
     this.#store = store
-    serveKeepers(house, 'handoff', (body, answer) => this.#receive(body, answer))
-    serveKeepers(house, 'adopt-hint', (body, answer) => this.#adopt(body, answer))
+    servePeerWrites(ctx, 'handoff', (body, reply) => this.#onHandoff(body, reply))
+    servePeerWrites(ctx, 'adopt-hint', (body, reply) => this.#onAdoptHint(body, reply))
   }
 
   begin(): void {
-    this.#wait()
+    this.#scheduleScan()
   }
 
-  #wait(): void {
-    this.#lookWhenDue(this.#house.nowUs, 1 - JITTER * this.#house.random.next())
+  #scheduleScan(): void {
+    this.#scanWhenDue(this.#ctx.nowUs, 1 - JITTER * this.#ctx.random.next())
   }
 
-  /** When this part of the interval has passed. In steps: a shorter one, set meanwhile, counts soon. */
-  #lookWhenDue(sinceUs: number, part: number): void {
-    const restUs = sinceUs + part * this.#house.options.hintScanUs - this.#house.nowUs
-    this.#house.after(Math.min(restUs, LONGEST_STEP_US), () => {
-      if (restUs > LONGEST_STEP_US) this.#lookWhenDue(sinceUs, part)
+  /** Scans when `fraction` of the interval has passed. Sleeps in steps, so that lowering `hint-scan` at run time takes effect soon. */
+  #scanWhenDue(sinceUs: number, fraction: number): void {
+    const restUs = sinceUs + fraction * this.#ctx.options.hintScanUs - this.#ctx.nowUs
+    this.#ctx.after(Math.min(restUs, MAX_SLEEP_US), () => {
+      if (restUs > MAX_SLEEP_US) this.#scanWhenDue(sinceUs, fraction)
       else {
         this.#scan()
-        this.#wait()
+        this.#scheduleScan()
       }
     })
   }
 
   #scan(): void {
-    if (this.#underWay || this.#store.count() === 0) return
-    const { membership, detector, random } = this.#house
-    // A home that is away keeps all its hints waiting, unless it or this node has left the ring.
-    const ready = this.#store.homes.filter((home) => !membership.isMember || !membership.ring.members.includes(home) || detector.isUp(home))
+    if (this.#isDelivering || this.#store.count() === 0) return
+    const { membership, detector, random } = this.#ctx
+    // Hints for a replica that is down must wait, unless that replica or this node has left the ring.
+    const ready = this.#store.replicas.filter(
+      (replica) => !membership.isMember || !membership.ring.members.includes(replica) || detector.isUp(replica),
+    )
     if (ready.length === 0) return
-    this.#underWay = true
+    this.#isDelivering = true
     this.#deliver(random.shuffle(ready), new Set())
   }
 
-  /** The next few, then the rest of this home's, then the next home's. `passed`: those that could not be delivered in this scan. */
-  #deliver(homes: readonly EndpointId[], passed: Set<Hint>): void {
-    const [home, ...others] = homes
-    if (home === undefined) {
-      this.#underWay = false
+  /** Delivers batch after batch, one replica at a time. `skipped` collects the hints that could not be delivered in this scan. */
+  #deliver(replicas: readonly EndpointId[], skipped: Set<Hint>): void {
+    const [replica, ...others] = replicas
+    if (replica === undefined) {
+      this.#isDelivering = false
       return
     }
-    const wanted = Math.max(1, Math.min(MOST_AT_ONCE, Math.floor(this.#house.options.hintRate / 10)))
-    const waiting = this.#reachable(this.#store.oldest(home, wanted, passed), passed)
+    const batchSize = Math.max(1, Math.min(MAX_BATCH_SIZE, Math.floor(this.#ctx.options.hintRate / 10)))
+    const waiting = this.#deliverable(this.#store.oldest(replica, batchSize, skipped), skipped)
     if (waiting.length === 0) {
-      // Whoever of this home's hints was passed over waits for the next look; the rest follows.
-      const rest = this.#store.oldest(home, 1, passed).length > 0 ? homes : others
-      this.#house.after(0, () => this.#deliver(rest, passed))
+      // Skipped hints wait for the next scan. Continue with the remaining ones.
+      const rest = this.#store.oldest(replica, 1, skipped).length > 0 ? replicas : others
+      this.#ctx.after(0, () => this.#deliver(rest, skipped))
       return
     }
-    const admitted = this.#house.admission.admit(waiting.length)
+    const admitted = this.#ctx.admission.admit(waiting.length)
     if (admitted === 0) {
-      this.#pause(1, () => this.#deliver(homes, passed))
+      this.#throttle(1, () => this.#deliver(replicas, skipped))
       return
     }
-    const batch = waiting.slice(0, fitting(waiting.slice(0, admitted).map(itemOf)).length)
-    this.#hand(batch, (failed) => {
-      for (const hint of failed) passed.add(hint)
-      this.#pause(batch.length, () => this.#deliver(failed.size === batch.length ? others : homes, passed))
+    const batch = waiting.slice(0, takeBatch(waiting.slice(0, admitted).map(itemOf)).length)
+    this.#sendBatch(batch, (failed) => {
+      for (const hint of failed) skipped.add(hint)
+      this.#throttle(batch.length, () => this.#deliver(failed.size === batch.length ? others : replicas, skipped))
     })
   }
 
-  /** As long as these many take at the rate, more or less, so that many holders do not keep step. */
-  #pause(items: number, run: () => void): void {
-    const { options, random } = this.#house
-    this.#house.after((1e6 * items * (1 + JITTER * (2 * random.next() - 1))) / Math.max(1, options.hintRate), run)
+  /** Waits as long as `items` take at `hint-rate`, with jitter so that hint holders do not synchronise. */
+  #throttle(items: number, run: () => void): void {
+    const { options, random } = this.#ctx
+    this.#ctx.after((1e6 * items * (1 + JITTER * (2 * random.next() - 1))) / Math.max(1, options.hintRate), run)
   }
 
-  #reachable(hints: readonly Hint[], passed: Set<Hint>): readonly Hint[] {
+  #deliverable(hints: readonly Hint[], skipped: Set<Hint>): readonly Hint[] {
     return hints.filter((hint) => {
-      const ready = this.#errands(hint) !== null
-      if (!ready) passed.add(hint)
+      const ready = this.#destinationsOf(hint) !== null
+      if (!ready) skipped.add(hint)
       return ready
     })
   }
 
-  /** Who is to get it, and as what; null: somebody it is for is away. */
-  #errands(hint: Hint): readonly Errand[] | null {
-    const { membership, detector } = this.#house
-    const errands: Errand[] = []
-    for (const home of this.#wantedBy(hint)) {
-      if (home === this.#house.id || detector.isUp(home)) errands.push({ to: home, as: 'copy', hint })
+  /** Returns the nodes to send the hint to, as a copy or as a hint. Returns null if a recipient is down and the hint has to wait. */
+  #destinationsOf(hint: Hint): readonly HintDestination[] | null {
+    const { membership, detector } = this.#ctx
+    const destinations: HintDestination[] = []
+    for (const replica of this.#recipientsOf(hint)) {
+      if (replica === this.#ctx.id || detector.isUp(replica)) destinations.push({ to: replica, as: 'copy', hint })
       else {
-        // One that leaves cannot wait: another stands in.
-        const other = membership.isMember ? undefined : this.#otherStandIn(hint)
+        // A leaving node cannot wait for the replica, so it passes the hint to another fallback node.
+        const other = membership.isMember ? undefined : this.#findOtherFallback(hint)
         if (other === undefined) return null
-        errands.push({ to: other, as: 'hint', hint: { ...hint, home } })
+        destinations.push({ to: other, as: 'hint', hint: { ...hint, home: replica } })
       }
     }
-    return errands.length === 0 ? null : errands
+    return destinations.length === 0 ? null : destinations
   }
 
-  /** Its home; or, if that is the key's home no more, those that are now. */
-  #wantedBy({ home, key }: Hint): readonly EndpointId[] {
-    const { ring } = this.#house.membership
-    const homes = ring.homes(ring.partitionOf(key))
-    if (homes.includes(home)) return [home]
+  /** Returns the hint's intended replica, or all current replicas if that node no longer replicates the key. */
+  #recipientsOf({ home, key }: Hint): readonly EndpointId[] {
+    const { ring } = this.#ctx.membership
+    const replicas = ring.replicasOf(ring.partitionOf(key))
+    if (replicas.includes(home)) return [home]
     reached(situations.hintRedirected)
-    return homes
+    return replicas
   }
 
-  #otherStandIn({ key }: Hint): EndpointId | undefined {
-    const { membership, detector, id } = this.#house
+  #findOtherFallback({ key }: Hint): EndpointId | undefined {
+    const { membership, detector, id } = this.#ctx
     const { ring } = membership
-    const homes = ring.homes(ring.partitionOf(key))
-    const up = ring.preference(ring.partitionOf(key)).filter((node) => node !== id && detector.isUp(node))
-    return up.find((node) => !homes.includes(node)) ?? up[0]
+    const replicas = ring.replicasOf(ring.partitionOf(key))
+    const up = ring.preferenceListOf(ring.partitionOf(key)).filter((node) => node !== id && detector.isUp(node))
+    return up.find((node) => !replicas.includes(node)) ?? up[0]
   }
 
-  /** `done` hears which were not confirmed by all they are for. */
-  #hand(hints: readonly Hint[], done: (failed: ReadonlySet<Hint>) => void): void {
+  /** Sends a batch, and calls `done` with the hints that some recipient did not acknowledge. */
+  #sendBatch(hints: readonly Hint[], done: (failed: ReadonlySet<Hint>) => void): void {
     const failed = new Set<Hint>()
     const messages = new Map<
       string,
-      { readonly to: EndpointId; readonly as: Errand['as']; readonly hints: Hint[]; readonly sent: Hint[] }
+      { readonly to: EndpointId; readonly as: HintDestination['as']; readonly hints: Hint[]; readonly sent: Hint[] }
     >()
     for (const hint of hints) {
-      const errands = this.#errands(hint)
-      if (errands === null) failed.add(hint)
-      for (const { to, as, hint: sent } of errands ?? []) {
+      const destinations = this.#destinationsOf(hint)
+      if (destinations === null) failed.add(hint)
+      for (const { to, as, hint: sent } of destinations ?? []) {
         const message = messages.get(`${as} ${to}`) ?? { to, as, hints: [], sent: [] }
         messages.set(`${as} ${to}`, message)
         message.hints.push(hint)
         message.sent.push(sent)
       }
     }
-    // Each goes as soon as all who are to get it have confirmed it: while it waited for others of its batch, a disk that has it could be lost.
-    const open = new Map(hints.map((hint) => [hint, 0]))
-    for (const { hints: behind } of messages.values()) for (const hint of behind) open.set(hint, (open.get(hint) ?? 0) + 1)
+    // Delete each hint as soon as all its recipients have acknowledged it. While waiting for the whole batch, a recipient could lose its
+    // disk.
+    const missingAcks = new Map(hints.map((hint) => [hint, 0]))
+    for (const { hints: originals } of messages.values())
+      for (const hint of originals) missingAcks.set(hint, (missingAcks.get(hint) ?? 0) + 1)
     let unanswered = messages.size
-    for (const { to, as, hints: behind, sent } of messages.values()) {
+    for (const { to, as, hints: originals, sent } of messages.values()) {
       this.#send(to, as, sent, (refused) => {
-        for (const [i, hint] of behind.entries()) {
-          const left = (open.get(hint) ?? 0) - 1
-          open.set(hint, left)
+        for (const [i, hint] of originals.entries()) {
+          const left = (missingAcks.get(hint) ?? 0) - 1
+          missingAcks.set(hint, left)
           if (refused?.has(i) !== false) failed.add(hint)
-          else if (left === 0 && !failed.has(hint)) this.#store.gone(hint)
+          else if (left === 0 && !failed.has(hint)) this.#store.markDelivered(hint)
         }
         unanswered--
         if (unanswered === 0) done(failed)
       })
     }
-    if (messages.size === 0) this.#house.after(0, () => done(failed))
+    if (messages.size === 0) this.#ctx.after(0, () => done(failed))
   }
 
-  /** `done` hears whether it answered, and the places of what it did not take. */
-  #send(to: EndpointId, as: Errand['as'], hints: readonly Hint[], done: (refused: ReadonlySet<number> | undefined) => void): void {
-    const house = this.#house
-    if (to === house.id) {
-      this.#keepHere(hints, () => done(new Set()))
+  /** Calls `done` with the indexes of the refused hints, or with undefined on timeout. */
+  #send(to: EndpointId, as: HintDestination['as'], hints: readonly Hint[], done: (refused: ReadonlySet<number> | undefined) => void): void {
+    const ctx = this.#ctx
+    if (to === ctx.id) {
+      this.#storeLocally(hints, () => done(new Set()))
       return
     }
     reached(situations.handoffStarted)
-    house.count('handoffs')
-    const body: Body =
+    ctx.count('handoffs')
+    const body: MessageBody =
       as === 'copy'
         ? { type: 'handoff', items: hints.map(itemOf) }
         : { type: 'adopt-hint', hints: hints.map(({ home, key, copy, sinceMs }) => ({ home, sinceMs, item: [key, copy] })) }
-    house.ask(to, body, PATIENCE_US, (answer) => done(answer === null ? undefined : readPlaces(answer.refused)))
+    ctx.call(to, body, TIMEOUT_US, (reply) => done(reply === null ? undefined : parseRefusedIndexes(reply.refused)))
   }
 
-  /** This node has become a home itself. */
-  #keepHere(hints: readonly Hint[], done: () => void): void {
-    const positions = hints.map(({ key, copy }) => this.#house.copies.take(key, copy, 'hint', true) ?? 0)
-    this.#house.whenDurable(Math.max(0, ...positions), done)
+  /** Merges hints into the local store, for keys of which this node has become a replica. */
+  #storeLocally(hints: readonly Hint[], done: () => void): void {
+    const positions = hints.map(({ key, copy }) => this.#ctx.copies.merge(key, copy, 'hint', true) ?? 0)
+    this.#ctx.whenDurable(Math.max(0, ...positions), done)
   }
 
-  #receive(body: Body, answer: Answer): void {
-    const read = readItems(body.items)
-    if (read === undefined) {
-      this.#house.drop('bad-handoff')
+  #onHandoff(body: MessageBody, reply: Respond): void {
+    const parsed = parseCopyItems(body.items)
+    if (parsed === undefined) {
+      this.#ctx.drop('bad-handoff')
       return
     }
-    if (read.bad.length > 0) this.#house.drop('bad-copy')
-    const positions = read.items.map(([key, copy]) => this.#house.copies.take(key, copy, 'hint', true) ?? 0)
-    answer({ type: 'handed', refused: read.bad }, Math.max(0, ...positions))
+    if (parsed.bad.length > 0) this.#ctx.drop('bad-copy')
+    const positions = parsed.items.map(([key, copy]) => this.#ctx.copies.merge(key, copy, 'hint', true) ?? 0)
+    reply({ type: 'handed', refused: parsed.bad }, Math.max(0, ...positions))
   }
 
-  #adopt(body: Body, answer: Answer): void {
-    const hints = readList(body.hints, (raw) => readAdopted(raw) ?? null, MOST_AT_ONCE)
+  #onAdoptHint(body: MessageBody, reply: Respond): void {
+    const hints = readList(body.hints, (raw) => parseAdoptedHint(raw) ?? null, MAX_BATCH_SIZE)
     if (hints === undefined) {
-      this.#house.drop('bad-handoff')
+      this.#ctx.drop('bad-handoff')
       return
     }
     reached(situations.hintAdopted)
@@ -218,27 +222,27 @@ export class HintDelivery {
       last = Math.max(last, position)
       return kept ? [] : [i]
     })
-    answer({ type: 'handed', refused }, last, 'bulk')
+    reply({ type: 'handed', refused }, last, 'bulk')
   }
 }
 
-interface Errand {
+interface HintDestination {
   readonly to: EndpointId
   readonly as: 'copy' | 'hint'
   readonly hint: Hint
 }
 
-function itemOf({ key, copy }: Hint): Item {
+function itemOf({ key, copy }: Hint): CopyItem {
   return [key, copy]
 }
 
-type Adopted = Pick<Hint, 'home' | 'key' | 'copy' | 'sinceMs'>
+type AdoptedHint = Pick<Hint, 'home' | 'key' | 'copy' | 'sinceMs'>
 
-function readAdopted(raw: unknown): Adopted | undefined {
+function parseAdoptedHint(raw: unknown): AdoptedHint | undefined {
   const fields = readFields(raw)
-  const home = readEndpoint(fields?.home)
-  const [item] = readItems([fields?.item])?.items ?? []
+  const replica = readEndpoint(fields?.home)
+  const [item] = parseCopyItems([fields?.item])?.items ?? []
   const sinceMs = fields?.sinceMs
-  if (home === undefined || item === undefined || typeof sinceMs !== 'number' || !Number.isFinite(sinceMs)) return undefined
-  return { home, key: item[0], copy: item[1], sinceMs }
+  if (replica === undefined || item === undefined || typeof sinceMs !== 'number' || !Number.isFinite(sinceMs)) return undefined
+  return { home: replica, key: item[0], copy: item[1], sinceMs }
 }

@@ -1,202 +1,195 @@
-/**
- * What the parts of a node are to each other. The node (node.ts) builds them all and hands each this house; a part knows the others
- * only by these interfaces.
- */
+/** The interfaces between the components of a Dynamo node. node.ts builds the components and gives each the same `NodeContext`. */
 import type { EndpointId, Message, Stream } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
-import type { Departure } from '../mode.ts'
-import type { Bug } from './bugs.ts'
+import type { LeaveProgress } from '../mode.ts'
+import type { DynamoBug } from './bugs.ts'
 import type { MerkleTree } from './merkle.ts'
-import type { WholeRing } from './ring/build.ts'
-import type { Change } from './ring/ring.ts'
+import type { PartitionedRing } from './ring/build.ts'
+import type { RingChange } from './ring/ring.ts'
 import type { DynamoOptions } from './settings.ts'
-import type { Copy, Version, Versioning } from './versions.ts'
+import type { KeyCopy, ValueVersion, Versioning } from './versions.ts'
 
-/** What a message says, its envelope aside. Untrusted: every field is checked where it is read (shape.ts). */
-export type Body = Message & Readonly<Record<string, unknown>>
+/** A message without its envelope. It is untrusted: each field is validated where it is read. */
+export type MessageBody = Message & Readonly<Record<string, unknown>>
 
-/** Answers a request, once. `after`: not before this record of the stream (the log unless said) is durable. */
-export type Answer = (body: Body, after?: number | null, stream?: Stream) => void
+/** Replies to a request, at most once. With `after`, the reply is held until that position of `stream` (default: the log) is durable. */
+export type Respond = (body: MessageBody, after?: number | null, stream?: Stream) => void
 
-export interface House {
+export interface NodeContext {
   readonly id: EndpointId
-  /** Changes when a live setting is set: read it when it is needed. */
+  /** The current settings. Do not cache them, because `set` replaces the object. */
   readonly options: DynamoOptions
   readonly versioning: Versioning
-  readonly bug: Bug
+  readonly bug: DynamoBug
   readonly random: Random
-  /** How many lives this node has had, this one included. */
-  readonly life: number
+  /** Number of times this node has started, including the current run. */
+  readonly incarnation: number
   readonly nowUs: number
   readonly wallMs: number
-  readonly membership: Membership
-  readonly copies: Copies
-  readonly hints: Hints
-  readonly detector: Detector
-  readonly transfers: Transfers
-  readonly admission: Admission
+  readonly membership: RingMembership
+  readonly copies: ReplicaStore
+  readonly hints: HintStorage
+  readonly detector: PeerFailureDetector
+  readonly transfers: TransferState
+  readonly admission: AdmissionControl
 
-  /** Sends a request; `done` hears the answer once, or null when none came in time. The detector hears of both. */
-  ask(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void): void
-  /** Whoever receives a request of this type answers it. One server a type. */
-  serve(type: string, serve: (from: EndpointId, body: Body, answer: Answer) => void): void
-  /** A message that wants no answer. */
-  tell(to: EndpointId, body: Body): void
-  /** Runs once, no earlier than then. The function returned calls it off. */
+  /** Sends a request, and calls `done` once with the reply or with null on timeout. Also feeds the failure detector. */
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
+  /** Registers the single handler for requests of this type. */
+  serve(type: string, serve: (from: EndpointId, body: MessageBody, reply: Respond) => void): void
+  /** Sends a one-way message. */
+  send(to: EndpointId, body: MessageBody): void
+  /** Schedules `run` after at least `delayUs`, and returns a function that cancels it. */
   after(delayUs: number, run: () => void): () => void
-  /** Appends a record; its position. `hints` go to the bulk stream, all else to the log. */
-  store(record: StoredRecord): number
-  /** Runs once this position of the stream (the log unless said) is durable, at once if it is. */
+  /** Appends a record and returns its position. Hint records go to the bulk stream, all others to the log. */
+  store(record: DynamoRecord): number
+  /** Calls `run` when this position of `stream` (default: the log) is durable, synchronously if it already is. */
   whenDurable(position: number, run: () => void, stream?: Stream): void
-  /** Something a person may want to see. */
+  /** Emits an event to the event stream. */
   emit(type: string, fields?: Readonly<Record<string, unknown>>): void
-  /** Counts what happened, by name: `metric(read-repairs)`. */
+  /** Increments a named counter, as read by `metric(read-repairs)`. */
   count(name: string, by?: number): void
-  /** Bad input from outside: dropped and counted. */
+  /** Counts an invalid message that was dropped. */
   drop(reason: string): void
 }
 
-/** What is on the disk: the log's records in their order, then the hints'. */
-export type StoredRecord =
-  | { readonly kind: 'copy'; readonly key: string; readonly copy: Copy }
-  /** `reaped`: the delete that went, if that was why. */
-  | { readonly kind: 'drop'; readonly key: string; readonly reaped: Copy | null }
-  /** What `drop` said of a reaped delete, when it is stored again: there may be a newer copy. */
-  | { readonly kind: 'reaped'; readonly key: string; readonly copy: Copy }
-  /** Which writes there were, as `RecentWrites` writes them: older copies told it, and are gone. */
+/** A record on a node's disk. Recovery replays the log first, then the hints. */
+export type DynamoRecord =
+  | { readonly kind: 'copy'; readonly key: string; readonly copy: KeyCopy }
+  /** Removes a key. `reaped` is its tombstone if the removal was a purge. */
+  | { readonly kind: 'drop'; readonly key: string; readonly reaped: KeyCopy | null }
+  /** A purged tombstone rewritten by compaction. Unlike `drop`, it does not remove a newer copy of the key. */
+  | { readonly kind: 'reaped'; readonly key: string; readonly copy: KeyCopy }
+  /** A snapshot of `RecentWrites`, written before compaction drops the copy records that it was built from. */
   | { readonly kind: 'made'; readonly writes: unknown }
-  /** The whole history, newest wins. `arriving`: partitions that have not arrived, as `Transfers` writes them. */
+  /** The full membership history; the newest record wins. `arriving` encodes the incomplete partitions. */
   | { readonly kind: 'map'; readonly history: unknown; readonly arriving: unknown }
-  | { readonly kind: 'hint'; readonly home: EndpointId; readonly key: string; readonly copy: Copy; readonly sinceMs: number }
+  | { readonly kind: 'hint'; readonly home: EndpointId; readonly key: string; readonly copy: KeyCopy; readonly sinceMs: number }
   | { readonly kind: 'hint-gone'; readonly home: EndpointId; readonly key: string }
 
-/** This node's view of who belongs to the ring. Another node's may differ for a while. */
-export interface Membership {
-  readonly ring: WholeRing
-  /** Everyone in the ring but this node. */
+/** This node's view of the ring membership. Other nodes' views may differ until gossip converges. */
+export interface RingMembership {
+  readonly ring: PartitionedRing
+  /** All ring members except this node. */
   readonly peers: readonly EndpointId[]
-  /** False before its join was acknowledged, and after its leave. */
+  /** Whether this node's join has been acknowledged and it has not left since. */
   readonly isMember: boolean
-  /** Others recorded that it left, and it is not back: what it still keeps must not be taken from it. */
+  /** Whether the node was removed by force and has not rejoined. Data from such a node must be rejected. */
   isRemoved(node: EndpointId): boolean
-  /** Another node had the same map at some time of this life. */
+  /** Whether another node has had the same membership map at some time during this incarnation. */
   readonly isShared: boolean
-  /** It left the ring, and is not back. Null for a member, and for who never was one. */
-  readonly departure: Departure | null
-  /** All changes that this node knows. */
-  readonly history: readonly Change[]
-  /** Calls back after every change of the map, before its record is written. */
-  onChange(run: MapListener): void
-  /** Whether this node remembers that it kept the key by an earlier map. */
-  wasHome(key: string): boolean
-  /** The maps before the last few changes, whether this node had them or not. Built anew each time. */
-  ringsBefore(): readonly WholeRing[]
-  /** Compares maps with this node at once: it seems to have another. */
-  compare(peer: EndpointId): void
-  /** Writes the map and what is arriving as one record; its position in the log. */
+  /** The progress of this node's leave, or null if it is a member or never was one. */
+  readonly departure: LeaveProgress | null
+  readonly history: readonly RingChange[]
+  /** Registers a listener that runs after each membership change, before the change is persisted. */
+  onChange(run: RingChangeListener): void
+  /** Whether this node replicated the key under one of the recent rings that it remembers. */
+  wasReplicaOf(key: string): boolean
+  /** Rebuilds the rings before each of the last few changes, including rings that this node never used. */
+  previousRings(): readonly PartitionedRing[]
+  /** Starts a gossip exchange with a peer that appears to have a different membership map. */
+  reconcileWith(peer: EndpointId): void
+  /** Writes the history and the incomplete partitions as one log record, and returns its position. */
   persist(): number
-  /** The newest such record's position: nobody may rely on our map before it is durable. */
+  /** The log position of the newest membership record. Peers must not rely on the map until that position is durable. */
   readonly position: number
 }
 
-/** How a copy came here: it is recorded what healed a key, and when. */
-export type Cause = 'write' | 'replicate' | 'hint' | 'read-repair' | 'merkle' | 'transfer'
+/** The mechanism that delivered a copy to this node, for the repair statistics. */
+export type UpdateCause = 'write' | 'replicate' | 'hint' | 'read-repair' | 'merkle' | 'transfer'
 
-/** This node's own copies: of keys it is a home of, and of those it still keeps for a home that has not confirmed. */
-export interface Copies {
-  get(key: string): Copy | null
+/** The node's own copies: the keys that it replicates, and those that it still has to hand off. */
+export interface ReplicaStore {
+  get(key: string): KeyCopy | null
   /**
-   * Merges what came from elsewhere. The position in the log that makes it safe, which is an earlier one when there was nothing new;
-   * null when there is nothing to wait for, or it waits in the write buffer. `urgent`: past the buffer.
+   * Merges a copy into the store. Returns the log position that must be durable before an acknowledgement, or null if the data is durable
+   * already or is held in the write buffer.
    */
-  take(key: string, copy: Copy, cause: Cause, urgent?: boolean): number | null
-  /** Under which name this node mints the next event of the key, on this copy: never one that it may have used and forgotten. */
-  actorFor(key: string, base: Copy): string
-  /** This node minted the version, whether on a copy of its own or on a hint. */
-  minted(key: string, version: Version): void
-  /** The version that this write made here, though it was replaced since: of the newest writes only, and without its value. */
-  madeBefore(key: string, op: string): Version | null
-  /** The copy without second events of writes whose first was replaced, as far as this node remembers. */
-  settled(key: string, copy: Copy): Copy
-  /** Writes what waits in the buffer. The position of the newest record. */
+  merge(key: string, copy: KeyCopy, cause: UpdateCause, bypassBuffer?: boolean): number | null
+  /** Returns the actor id for the key's next dot. It is never an id whose counter this node may have forgotten. */
+  actorFor(key: string, base: KeyCopy): string
+  /** Notes that this node created `version`, on its own copy or on a hint. */
+  recordVersion(key: string, version: ValueVersion): void
+  /** Returns the version that a recent write created, without its value, even if it has been superseded. */
+  findRecentWrite(key: string, op: string): ValueVersion | null
+  /** Removes the duplicate versions of retried writes whose other version is known to be superseded. */
+  withoutSupersededDuplicates(key: string, copy: KeyCopy): KeyCopy
+  /** Flushes the write buffer, and returns the position of the newest record. */
   flush(): number
-  /** Forgets the key: every home has confirmed it. */
+  /** Removes a key after all its replicas have confirmed the handoff. */
   drop(key: string): void
-  /** Forgets the key, whose delete nobody needs any more; what that had replaced is still known when it comes late. */
-  reap(key: string): void
-  /** The delete that was reaped here, of the newest ones. */
-  reaped(key: string): Copy | null
-  /** Forgets everything, as if the disk were new. */
+  /** Removes a deleted key, but remembers its tombstone for a while to reject delayed old values. */
+  purge(key: string): void
+  /** Returns the key's tombstone if it was purged recently. */
+  purgedTombstoneOf(key: string): KeyCopy | null
+  /** Removes all copies, as after a disk loss. */
   clear(): void
-  /** Partitions are the current ring's. */
+  /** Returns the stored keys in a partition of the current ring. */
   keysIn(partition: number): readonly string[]
-  /** Partitions of which there is at least one key here. */
+  /** Returns the partitions in which this node stores at least one key. */
   partitions(): readonly number[]
   tree(partition: number): MerkleTree
   readonly size: number
 }
 
-/** Copies kept for homes that are away, apart from this node's own. */
-export interface Hints {
-  /** Whether a hint for this home would be kept: who mints an event has to keep it. */
-  accepts(home: EndpointId): boolean
-  /** False when no new hint may be kept (switched off, window over). `position` is its record's, in the bulk stream. */
-  add(home: EndpointId, key: string, copy: Copy): { readonly kept: boolean; readonly position: number }
-  /** What is kept of the key, whichever home it is for; served to reads meanwhile. */
-  of(key: string): Copy | null
-  count(home?: EndpointId): number
-  /** Whom hints are kept for. */
-  readonly homes: readonly EndpointId[]
-  /** Forgets them all; the position in the bulk stream at which that is recorded. */
+/** The copies that this node holds for unavailable replicas, apart from its own. */
+export interface HintStorage {
+  /** Whether a new hint for this replica would be stored. A coordinator must check this before it creates a version. */
+  accepts(replica: EndpointId): boolean
+  /** Stores a hint. `kept` is false if hinted handoff is off or the hint window has expired. `position` is in the bulk stream. */
+  add(replica: EndpointId, key: string, copy: KeyCopy): { readonly kept: boolean; readonly position: number }
+  /** Returns the merge of all hints for the key, so that reads can see them. */
+  mergedCopyOf(key: string): KeyCopy | null
+  count(replica?: EndpointId): number
+  /** The replicas that have pending hints. */
+  readonly replicas: readonly EndpointId[]
+  /** Deletes all hints, and returns the bulk stream position of the last deletion. */
   clear(): number
 }
 
-/** Who answers this node. Local: others may see otherwise, and nobody is told. */
-export interface Detector {
+/** The node's local view of which peers are reachable. It is not shared with other nodes. */
+export interface PeerFailureDetector {
   isUp(peer: EndpointId): boolean
-  /** A question to it left. */
-  asked(peer: EndpointId): void
-  /** An answer to a question of ours. That a peer speaks says nothing of whether it hears us. */
-  heard(peer: EndpointId): void
+  recordRequest(peer: EndpointId): void
+  /** Only replies count as a sign of life: a request from a peer does not prove that the peer can receive from this node. */
+  recordReply(peer: EndpointId): void
   readonly down: readonly EndpointId[]
-  /** Nobody is down. */
   readonly allUp: boolean
 }
 
-/** Partitions that are not whole here: this node became a home of them and has not received all, or it has handed them over. */
-export interface Transfers {
-  /** Who may answer a read of the partition in the place of this node; null when it has everything. */
-  arriving(partition: number): readonly EndpointId[] | null
-  /** Those among them of whom nothing has come yet. */
-  missing(partition: number): readonly EndpointId[]
-  /** The largest R of a read that this node counts towards: N when it has everything, 0 when it counts towards none. */
-  countsUpTo(partition: number): number
-  /** The largest W of a strict write that this node counts towards: N when it has everything, or all others have the same map. */
-  countsInWritesUpTo(partition: number): number
-  /** Whether it counts towards a sloppy read that finds nobody better. */
-  countsIfSloppy(partition: number): boolean
-  /** Under the map of now its homes have confirmed it, and it was dropped here. */
-  hasHandedOver(partition: number): boolean
-  /** False after the loss of the disk, until somebody who kept its own confirms the map: the founders' may be long out of date. */
+/** The state of partition transfers: partitions not yet fully received, and partitions to hand off. */
+export interface TransferState {
+  /** Returns the nodes that may answer a read of the partition instead of this one, or null if the partition is complete here. */
+  substitutesFor(partition: number): readonly EndpointId[] | null
+  /** Returns the sources of an incomplete partition that have not been merged yet. */
+  unmergedSources(partition: number): readonly EndpointId[]
+  /** Returns the largest R that this node may count towards: N if the partition is complete, 0 if it counts towards no read. */
+  maxReadQuorum(partition: number): number
+  /** Returns the largest strict W that this node may count towards: N if the partition is complete or all sources share its map. */
+  maxWriteQuorum(partition: number): number
+  /** Whether this node may count as a last resort in a sloppy read. */
+  countsInSloppyRead(partition: number): boolean
+  /** Whether this node dropped the partition under the current ring, after all replicas confirmed it. */
+  hasHandedOff(partition: number): boolean
+  /** Whether the membership map can be trusted. After a disk loss it is the initial map, until a peer with an intact disk confirms it. */
   readonly isMapConfirmed: boolean
-  /** In how many partitions it does not count yet, in a read or a strict write as the settings have it. */
+  /** Number of partitions for which this node does not yet count towards a quorum, under the current settings. */
   readonly uncounted: number
-  /** How many partitions have still to come, those among them, and how many copies here wait to be confirmed by their new homes. */
+  /** Number of partitions still to be received (`incoming`), and of copies that their new replicas have not confirmed (`outgoing`). */
   readonly incoming: number
   readonly outgoing: number
-  /** The homes that have not confirmed those copies. */
+  /** The replicas that have not confirmed the outgoing copies. */
   readonly waitsFor: readonly EndpointId[]
-  /** What of it must survive a restart, written with the map: plain data. */
+  /** The transfer state as plain data, persisted in the membership record. */
   readonly record: unknown
 }
 
-/** Background work gives way to foreground latency: a percentile over the last minute decides how much of it runs. */
-export interface Admission {
-  /** A client's operation took this long. */
-  served(us: number): void
-  /** How many items of background work may be done now, of those wanted; 0: come back later. */
-  admit(wanted: number): number
+/** Throttles background work according to the latency of client requests in the last minute. */
+export interface AdmissionControl {
+  recordLatency(us: number): void
+  /** Returns how many of the requested background items may run now. With 0, the caller retries later. */
+  admit(requested: number): number
 }
 
-/** `skipped`: others may have gone by a map that this node never had, and by which it was a home. */
-export type MapListener = (before: WholeRing, now: WholeRing, skipped: boolean) => void
+/** `skipped` is true if other nodes may have used an intermediate ring that this node never saw, and in which it was a replica. */
+export type RingChangeListener = (before: PartitionedRing, now: PartitionedRing, skipped: boolean) => void

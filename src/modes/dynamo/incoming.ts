@@ -1,277 +1,285 @@
 /**
- * The partitions that have to come to this node: from everybody who kept them, one session after another. Until enough of them are merged
- * this node counts towards no read of such a partition (arrivals.ts), and until enough of them have the same map towards no strict write.
+ * Fetches the partitions that this node has to receive, from each source in turn. The node counts towards read quorums only after merging
+ * enough sources (incomplete-partitions.ts), and towards strict write quorums only once enough sources share its membership map.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import { type Arrival, type Arrivals, countsUpTo, hasMetOne, isWithNobody, missing } from './arrivals.ts'
-import type { House } from './house.ts'
+import {
+  hasMergedCompleteSource,
+  hasNoCompleteSource,
+  type IncompletePartition,
+  type IncompletePartitions,
+  maxReadQuorumOf,
+  unmergedSources,
+} from './arrivals.ts'
+import type { NodeContext } from './house.ts'
 import type { PartitionNames } from './partition-names.ts'
 import { situations } from './situations.ts'
-import { Survey } from './survey.ts'
-import type { SessionGoal } from './sync-session.ts'
+import { BulkRootCheck } from './survey.ts'
+import type { SyncGoal } from './sync-session.ts'
 import type { TransferSessions } from './transfer-sessions.ts'
-import { Witnesses } from './witnesses.ts'
+import { MapWitnesses } from './witnesses.ts'
 
 /**
- * So long all who kept a partition are waited for; then as many as a read asks will do. A write that began before the disk was lost may
- * still be on its way to one that is merged already, but not for so long.
+ * How long to wait for all sources of a partition before R of them suffice. A write that began before the disk loss may still be in flight
+ * to a source that is already merged, but not for this long.
  */
-const ALL_WANTED_US = 3_000_000
+const WAIT_FOR_ALL_US = 3_000_000
 /**
- * Who left the ring and is silent may never come back, and what it kept could never be read again. So it is given up after this time, or
- * after the one above where enough others are merged.
+ * An unresponsive source that has left the ring may never return, which would block reads forever. It is given up after this time, or after
+ * `WAIT_FOR_ALL_US` if enough other sources are merged.
  */
-const GONE_FOR_GOOD_US = 10_000_000
-/** Who was not whole when it was asked is asked again after this, at the earliest. */
-const ASK_AGAIN_US = 1_000_000
-/** What has arrived is written down a little later, many at a time: forgetting it costs a session. */
-const PERSIST_US = 100_000
+const GIVE_UP_US = 10_000_000
+/** Minimum delay before retrying a source that was itself incomplete. */
+const RETRY_US = 1_000_000
+/** Progress is persisted lazily in batches, since losing it only costs another sync session. */
+const PERSIST_DELAY_US = 100_000
 
-/** How the search for those who have a partition goes. */
-interface Search {
-  /** Whose turn it is among those that may have it. */
-  turn: number
+/** The progress of fetching one partition. */
+interface FetchState {
+  /** Round-robin index into the partition's sources. */
+  sourceIndex: number
   readonly sinceUs: number
-  /** Before this nobody is asked a second time. */
-  againUs: number
-  /** Sources that were merged once more, after the last of them had turned out not to be whole. */
-  readonly askedTwice: Set<EndpointId>
+  /** No source is retried before this time. */
+  retryAtUs: number
+  /** Sources that were merged a second time, after all sources had turned out to be incomplete. */
+  readonly rechecked: Set<EndpointId>
 }
 
-export class Incoming {
-  readonly #house: House
+export class IncomingPartitions {
+  readonly #ctx: NodeContext
   readonly #names: PartitionNames
   readonly #sessions: TransferSessions
-  readonly #survey: Survey
-  readonly #witnesses: Witnesses
-  readonly #soon: () => void
-  #arriving: Map<string, Arrival> = new Map()
-  readonly #searches = new Map<string, Search>()
+  readonly #rootCheck: BulkRootCheck
+  readonly #witnesses: MapWitnesses
+  readonly #wake: () => void
+  #incomplete: Map<string, IncompletePartition> = new Map()
+  readonly #fetches = new Map<string, FetchState>()
   #isWaiting = false
-  #isUnwritten = false
-  /** Then its map may be older than the one that it had. */
+  #isPersistScheduled = false
+  /** Whether this node lost its disk, in which case its membership map may have regressed. */
   lostDisk = false
 
-  /** `soon`: to be called when it is worth looking again. */
-  constructor(house: House, names: PartitionNames, sessions: TransferSessions, soon: () => void) {
-    this.#house = house
+  /** `wake` schedules another call of `fetch`. */
+  constructor(ctx: NodeContext, names: PartitionNames, sessions: TransferSessions, wake: () => void) {
+    this.#ctx = ctx
     this.#names = names
     this.#sessions = sessions
-    this.#soon = soon
-    this.#witnesses = new Witnesses(house, soon)
-    this.#survey = new Survey(house, (name, peer) => this.#merged(name, peer, house.options.n))
+    this.#wake = wake
+    this.#witnesses = new MapWitnesses(ctx, wake)
+    this.#rootCheck = new BulkRootCheck(ctx, (name, peer) => this.#markMerged(name, peer, ctx.options.n))
   }
 
-  get all(): Arrivals {
-    return this.#arriving
+  get all(): IncompletePartitions {
+    return this.#incomplete
   }
 
-  /** What is not whole under the map of now. */
-  begin(arriving: Arrivals): void {
-    this.#arriving = new Map(this.#house.bug === 'count-at-once' ? [] : arriving)
-    this.#searches.clear()
-    this.#survey.clear()
+  /** Starts over with the partitions that are incomplete under the current ring. */
+  reset(incomplete: IncompletePartitions): void {
+    this.#incomplete = new Map(this.#ctx.bug === 'count-at-once' ? [] : incomplete)
+    this.#fetches.clear()
+    this.#rootCheck.clear()
     this.#witnesses.clear()
   }
 
-  of(partition: number): Arrival | null {
-    return this.#arriving.get(this.#house.membership.ring.nameOf(partition)) ?? null
+  get(partition: number): IncompletePartition | null {
+    return this.#incomplete.get(this.#ctx.membership.ring.nameOf(partition)) ?? null
   }
 
-  /** The largest R of a read that this node counts towards; 0: it counts towards none. So many others must have its map, too. */
-  countsUpTo(partition: number): number {
-    const { options } = this.#house
-    const arrival = this.of(partition)
-    if (arrival === null) return options.n
-    if (!this.#isLate(this.#house.membership.ring.nameOf(partition))) return 0
-    return Math.min(countsUpTo(arrival), this.#witnesses.among(arrival.inPlace))
+  /** Returns the largest R that this node may count towards, or 0. That many sources must also share its membership map. */
+  maxReadQuorum(partition: number): number {
+    const { options } = this.#ctx
+    const entry = this.get(partition)
+    if (entry === null) return options.n
+    if (!this.#hasWaitedForAll(this.#ctx.membership.ring.nameOf(partition))) return 0
+    return Math.min(maxReadQuorumOf(entry), this.#witnesses.countSimultaneous(entry.substitutes))
   }
 
   /**
-   * The largest W of a strict write that this node counts towards. Where it is new, W others must know that: any R homes by the map before
-   * then hold one that says so. Where its disk was lost it may have been one of the R that knew of a change. Any W others hold one that still
-   * does.
+   * Returns the largest strict W that this node may count towards, which requires that W other nodes share its map. For a new replica, any
+   * R replicas of the old ring then include one that knows of the change. After a disk loss, the node may have forgotten a change that R
+   * replicas knew, and any W others include one that still knows it.
    */
-  countsInWritesUpTo(partition: number): number {
-    const { options, bug } = this.#house
-    const arrival = this.of(partition)
-    if (arrival === null || bug === 'trust-one-map') return options.n
-    const { sources, inPlace } = arrival
-    return this.#witnesses.among(sources) === sources.length ? options.n : this.#witnesses.among(inPlace)
+  maxWriteQuorum(partition: number): number {
+    const { options, bug } = this.#ctx
+    const entry = this.get(partition)
+    if (entry === null || bug === 'trust-one-map') return options.n
+    const { sources, substitutes: inPlace } = entry
+    return this.#witnesses.countSimultaneous(sources) === sources.length ? options.n : this.#witnesses.countSimultaneous(inPlace)
   }
 
-  /** Whether this node counts towards a sloppy read that finds nobody better. */
-  countsIfSloppy(partition: number): boolean {
-    const arrival = this.of(partition)
-    return arrival === null || hasMetOne(arrival) || isWithNobody(arrival)
+  countsInSloppyRead(partition: number): boolean {
+    const entry = this.get(partition)
+    return entry === null || hasMergedCompleteSource(entry) || hasNoCompleteSource(entry)
   }
 
-  /** In how many partitions of its own this node does not count, in a read or a strict write as the settings have it. */
   get uncounted(): number {
-    return this.#wanted().filter((partition) => !this.#counts(partition)).length
+    return this.#ownIncomplete().filter((partition) => !this.#countsInQuorum(partition)).length
   }
 
-  /** Those, and the ones of which more will come soon. Where R are merged, a member that is away is not waited for. */
+  /**
+   * The partitions that do not count towards quorums yet, or that expect more data soon. Once R sources are merged, a member that is down
+   * is not waited for.
+   */
   get waiting(): readonly number[] {
-    const { membership, detector } = this.#house
-    const isAway = (node: EndpointId): boolean => membership.ring.members.includes(node) && !detector.isUp(node)
-    return this.#wanted().filter((partition) => {
-      const arrival = this.of(partition)
-      return !this.#counts(partition) || (arrival !== null && !missing(arrival).every(isAway))
+    const { membership, detector } = this.#ctx
+    const isDownMember = (node: EndpointId): boolean => membership.ring.members.includes(node) && !detector.isUp(node)
+    return this.#ownIncomplete().filter((partition) => {
+      const entry = this.get(partition)
+      return !this.#countsInQuorum(partition) || (entry !== null && !unmergedSources(entry).every(isDownMember))
     })
   }
 
-  #counts(partition: number): boolean {
-    const { r, w, quorum } = this.#house.options
-    if (quorum === 'sloppy') return this.countsUpTo(partition) >= r || this.countsIfSloppy(partition)
-    return this.countsUpTo(partition) >= r && this.countsInWritesUpTo(partition) >= w
+  #countsInQuorum(partition: number): boolean {
+    const { r, w, quorum } = this.#ctx.options
+    if (quorum === 'sloppy') return this.maxReadQuorum(partition) >= r || this.countsInSloppyRead(partition)
+    return this.maxReadQuorum(partition) >= r && this.maxWriteQuorum(partition) >= w
   }
 
   waitsFor(node: EndpointId): boolean {
-    return this.waiting.some((partition) => this.of(partition)?.sources.includes(node) === true)
+    return this.waiting.some((partition) => this.get(partition)?.sources.includes(node) === true)
   }
 
-  /** Partitions of this node's own that are not whole. */
-  #wanted(): readonly number[] {
-    const { membership, id } = this.#house
-    return [...this.#arriving.keys()].flatMap((name) => {
+  /** Returns the incomplete partitions of which this node is a replica. */
+  #ownIncomplete(): readonly number[] {
+    const { membership, id } = this.#ctx
+    return [...this.#incomplete.keys()].flatMap((name) => {
       const partition = this.#names.find(name)
-      return partition !== null && membership.ring.homes(partition).includes(id) ? [partition] : []
+      return partition !== null && membership.ring.replicasOf(partition).includes(id) ? [partition] : []
     })
   }
 
   // -- fetching
 
   fetch(): void {
-    const { ring } = this.#house.membership
+    const { ring } = this.#ctx.membership
     const unasked = new Map<EndpointId, string[]>()
-    const wanted = this.#wanted()
-    const keepers = new Set(wanted.flatMap((partition) => this.of(partition)?.sources ?? []))
-    this.#witnesses.ask([...keepers].filter((node) => this.#answers(node)))
-    for (const partition of wanted) {
+    const partitions = this.#ownIncomplete()
+    const allSources = new Set(partitions.flatMap((partition) => this.get(partition)?.sources ?? []))
+    this.#witnesses.poll([...allSources].filter((node) => this.#isReachable(node)))
+    for (const partition of partitions) {
       const name = ring.nameOf(partition)
-      const search = this.#searches.get(name) ?? { turn: 0, sinceUs: this.#house.nowUs, againUs: 0, askedTwice: new Set() }
-      this.#searches.set(name, search)
-      this.#giveUp(name, search)
-      this.#beginAnew(name, partition, search)
-      const sources = this.#reachable(name, search)
-      for (const peer of sources.filter((one) => !this.#survey.isOver(one, name))) {
+      const state = this.#fetches.get(name) ?? { sourceIndex: 0, sinceUs: this.#ctx.nowUs, retryAtUs: 0, rechecked: new Set() }
+      this.#fetches.set(name, state)
+      this.#giveUpLostSources(name, state)
+      this.#recheckSources(name, partition, state)
+      const sources = this.#nextSources(name, state)
+      for (const peer of sources.filter((source) => !this.#rootCheck.hasChecked(source, name))) {
         const names = unasked.get(peer) ?? []
         unasked.set(peer, names)
         names.push(name)
       }
-      const ready = sources.filter((one) => this.#survey.isOver(one, name))
-      const peer = ready[search.turn % Math.max(1, ready.length)]
-      if (peer !== undefined) this.#fetchFrom(peer, name, search)
+      const ready = sources.filter((source) => this.#rootCheck.hasChecked(source, name))
+      const peer = ready[state.sourceIndex % Math.max(1, ready.length)]
+      if (peer !== undefined) this.#fetchFrom(peer, name, state)
     }
-    for (const [peer, names] of unasked) this.#survey.ask(peer, names, () => this.#soon())
-    this.#tell()
+    for (const [peer, names] of unasked) this.#rootCheck.check(peer, names, () => this.#wake())
+    this.#reportCompletion()
   }
 
-  /** Who is to be merged next. Once nobody else can be, those who were not whole themselves: they may be by now. */
-  #reachable(name: string, { againUs, askedTwice }: Search): readonly EndpointId[] {
-    const arrival = this.#arriving.get(name)
-    if (arrival === undefined) return []
-    if (isWithNobody(arrival)) return arrival.sources.filter((node) => !askedTwice.has(node) && this.#answers(node))
-    const { nowUs, options } = this.#house
+  /** Returns the sources to merge next. When no unmerged one is reachable, retries those that were incomplete before. */
+  #nextSources(name: string, { retryAtUs, rechecked }: FetchState): readonly EndpointId[] {
+    const entry = this.#incomplete.get(name)
+    if (entry === undefined) return []
+    if (hasNoCompleteSource(entry)) return entry.sources.filter((node) => !rechecked.has(node) && this.#isReachable(node))
+    const { nowUs, options } = this.#ctx
     const { r, n } = options
-    const open = missing(arrival).filter((node) => this.#answers(node))
-    if (open.length > 0 || !this.#isLate(name) || countsUpTo(arrival) >= r || nowUs < againUs) return open
-    return arrival.sources.filter((node) => (arrival.merged.get(node) ?? n) < r && this.#answers(node))
+    const unmerged = unmergedSources(entry).filter((node) => this.#isReachable(node))
+    if (unmerged.length > 0 || !this.#hasWaitedForAll(name) || maxReadQuorumOf(entry) >= r || nowUs < retryAtUs) return unmerged
+    return entry.sources.filter((node) => (entry.merged.get(node) ?? n) < r && this.#isReachable(node))
   }
 
-  /** The detector forgets who has left the ring. */
-  #answers(node: EndpointId): boolean {
-    const { membership, detector } = this.#house
+  /** The failure detector does not track nodes that have left the ring, so those need extra checks. */
+  #isReachable(node: EndpointId): boolean {
+    const { membership, detector } = this.#ctx
     if (membership.ring.members.includes(node)) return detector.isUp(node)
-    return detector.isUp(node) && !this.#survey.isGone(node) && !membership.isRemoved(node)
+    return detector.isUp(node) && !this.#rootCheck.isUnreachable(node) && !membership.isRemoved(node)
   }
 
-  #fetchFrom(peer: EndpointId, name: string, search: Search): void {
-    const goal: SessionGoal = { peer, partition: name, cause: 'transfer', pull: true, push: false, evenPartial: true }
+  #fetchFrom(peer: EndpointId, name: string, state: FetchState): void {
+    const goal: SyncGoal = { peer, partition: name, cause: 'transfer', pull: true, push: false, allowsIncomplete: true }
     this.#sessions.run(`in ${name}`, goal, (end) => {
       if (end.kind === 'equal') {
-        this.#merged(name, peer, end.peerCounts, end.peerMisses)
-        if (end.peerCounts >= this.#house.options.r) return
-        search.turn++
-        search.againUs = this.#house.nowUs + ASK_AGAIN_US
-      } else if (end.why === 'silent') this.#survey.gone(peer)
-      else if (end.why !== 'busy' && end.why !== 'map') search.turn++
+        this.#markMerged(name, peer, end.peerMaxR, end.peerUnmerged)
+        if (end.peerMaxR >= this.#ctx.options.r) return
+        state.sourceIndex++
+        state.retryAtUs = this.#ctx.nowUs + RETRY_US
+      } else if (end.why === 'silent') this.#rootCheck.markUnreachable(peer)
+      else if (end.why !== 'busy' && end.why !== 'map') state.sourceIndex++
     })
   }
 
-  #isLate(name: string): boolean {
-    const { nowUs } = this.#house
-    return nowUs - (this.#searches.get(name)?.sinceUs ?? nowUs) > ALL_WANTED_US
+  #hasWaitedForAll(name: string): boolean {
+    const { nowUs } = this.#ctx
+    return nowUs - (this.#fetches.get(name)?.sinceUs ?? nowUs) > WAIT_FOR_ALL_US
   }
 
-  #giveUp(name: string, { sinceUs }: Search): void {
-    const { membership, nowUs, options } = this.#house
-    const arrival = this.#arriving.get(name)
-    if (arrival === undefined) return
-    const waitUs = countsUpTo(arrival) >= options.r ? ALL_WANTED_US : GONE_FOR_GOOD_US
+  #giveUpLostSources(name: string, { sinceUs }: FetchState): void {
+    const { membership, nowUs, options } = this.#ctx
+    const entry = this.#incomplete.get(name)
+    if (entry === undefined) return
+    const waitUs = maxReadQuorumOf(entry) >= options.r ? WAIT_FOR_ALL_US : GIVE_UP_US
     if (nowUs - sinceUs < waitUs) return
-    for (const node of missing(arrival)) {
-      // One that lost its disk after it left answers, but never by the map of the ring.
-      const isOfUse = this.#answers(node) && this.#survey.isOver(node, name)
-      if (isOfUse || membership.ring.members.includes(node)) continue
+    for (const node of unmergedSources(entry)) {
+      // A node that lost its disk after leaving still replies, but never with the ring's membership map.
+      const isUsable = this.#isReachable(node) && this.#rootCheck.hasChecked(node, name)
+      if (isUsable || membership.ring.members.includes(node)) continue
       reached(situations.sourceGivenUp)
-      this.#merged(name, node, 0)
+      this.#markMerged(name, node, 0)
     }
   }
 
-  /** All that the peer had is here. `misses`: of whom it has not had everything itself, so that they have to be asked as well. */
-  #merged(name: string, peer: EndpointId, counted: number, misses: readonly EndpointId[] = []): void {
-    const known = this.#arriving.get(name)
-    if (known === undefined) return
-    if (isWithNobody(known)) this.#searches.get(name)?.askedTwice.add(peer)
-    const others = misses.filter((node) => node !== this.#house.id && !known.sources.includes(node))
-    const arrival = { ...known, sources: [...known.sources, ...others], merged: new Map([...known.merged, [peer, counted]]) }
-    if (missing(arrival).length > 0 || (this.lostDisk && isWithNobody(arrival))) this.#arriving.set(name, arrival)
-    else this.#arrived(name)
+  /** Records that all of the peer's data is merged. `peerUnmerged` are the peer's own unmerged sources, which must be fetched too. */
+  #markMerged(name: string, peer: EndpointId, peerMaxR: number, peerUnmerged: readonly EndpointId[] = []): void {
+    const previous = this.#incomplete.get(name)
+    if (previous === undefined) return
+    if (hasNoCompleteSource(previous)) this.#fetches.get(name)?.rechecked.add(peer)
+    const others = peerUnmerged.filter((node) => node !== this.#ctx.id && !previous.sources.includes(node))
+    const entry = { ...previous, sources: [...previous.sources, ...others], merged: new Map([...previous.merged, [peer, peerMaxR]]) }
+    if (unmergedSources(entry).length > 0 || (this.lostDisk && hasNoCompleteSource(entry))) this.#incomplete.set(name, entry)
+    else this.#markComplete(name)
     this.#persistSoon()
   }
 
   /**
-   * No source was whole when it was asked. One of them may have been filled since, by another that then lost its disk. Or they have all
-   * forgotten a newer map, by which another home still has it. So this node asks each member again, and the homes that it has heard of since,
-   * and leaves time for gossip. Only then it takes what it has for all there is.
+   * Handles a partition for which no source was complete. A source may have been refilled since, or all may have forgotten a newer ring in
+   * which another replica has the data. So this node asks every member source again, adds newly learned replicas, and leaves time for
+   * gossip, before it accepts its data as complete.
    */
-  #beginAnew(name: string, partition: number, { askedTwice }: Search): void {
-    const { membership, id } = this.#house
-    const arrival = this.#arriving.get(name)
-    if (arrival === undefined || !isWithNobody(arrival)) return
-    const unasked = membership.ring.homes(partition).filter((home) => home !== id && !arrival.sources.includes(home))
-    const isSure = arrival.sources.every((node) => askedTwice.has(node) || !membership.ring.members.includes(node))
-    if (unasked.length > 0) this.#arriving.set(name, { ...arrival, sources: [...arrival.sources, ...unasked] })
-    else if (isSure && this.#isLate(name)) {
+  #recheckSources(name: string, partition: number, { rechecked }: FetchState): void {
+    const { membership, id } = this.#ctx
+    const entry = this.#incomplete.get(name)
+    if (entry === undefined || !hasNoCompleteSource(entry)) return
+    const unasked = membership.ring.replicasOf(partition).filter((replica) => replica !== id && !entry.sources.includes(replica))
+    const isSure = entry.sources.every((node) => rechecked.has(node) || !membership.ring.members.includes(node))
+    if (unasked.length > 0) this.#incomplete.set(name, { ...entry, sources: [...entry.sources, ...unasked] })
+    else if (isSure && this.#hasWaitedForAll(name)) {
       reached(situations.noSourceWhole)
-      this.#arrived(name)
+      this.#markComplete(name)
     } else return
     this.#persistSoon()
   }
 
-  #arrived(name: string): void {
-    this.#arriving.delete(name)
-    this.#searches.delete(name)
+  #markComplete(name: string): void {
+    this.#incomplete.delete(name)
+    this.#fetches.delete(name)
     reached(situations.partitionArrived)
-    this.#house.count('partitions-arrived')
+    this.#ctx.count('partitions-arrived')
   }
 
-  #tell(): void {
+  #reportCompletion(): void {
     const isWaiting = this.waiting.length > 0
-    if (this.#isWaiting && !isWaiting) this.#house.emit('arrived')
+    if (this.#isWaiting && !isWaiting) this.#ctx.emit('arrived')
     this.#isWaiting = isWaiting
   }
 
   #persistSoon(): void {
-    if (this.#isUnwritten) return
-    this.#isUnwritten = true
-    this.#house.after(PERSIST_US, () => {
-      this.#isUnwritten = false
-      this.#house.membership.persist()
+    if (this.#isPersistScheduled) return
+    this.#isPersistScheduled = true
+    this.#ctx.after(PERSIST_DELAY_US, () => {
+      this.#isPersistScheduled = false
+      this.#ctx.membership.persist()
     })
   }
 }

@@ -1,84 +1,83 @@
-/** A node's answers to `inspect({what: 'mode'})`: what it keeps, by partition, in pages of at most 64 KB. Read from the copies themselves. */
-import type { Copies, House, Membership, Transfers } from './house.ts'
-import type { ChildrenAnswer, DigestsAnswer, RootsAnswer } from './status.ts'
+/** Answers `inspect({what: 'mode'})` queries for a node's key digests and Merkle trees, in pages of at most 64 KB. */
+import type { NodeContext, ReplicaStore, RingMembership, TransferState } from './house.ts'
+import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage } from './status.ts'
 
-/** A page ends when it holds this much; the largest entry that still comes is a key of 256 bytes. */
-const MOST_BYTES = 48_000
+/** A page ends at this size, which leaves room for one more entry with a key of 256 bytes. */
+const MAX_PAGE_BYTES = 48_000
 
-interface Kept extends Pick<House, 'id' | 'versioning'> {
-  readonly membership: Pick<Membership, 'ring'>
-  readonly copies: Pick<Copies, 'get' | 'keysIn' | 'partitions' | 'tree'>
-  readonly transfers: Pick<Transfers, 'arriving'>
+interface InspectedNode extends Pick<NodeContext, 'id' | 'versioning'> {
+  readonly membership: Pick<RingMembership, 'ring'>
+  readonly copies: Pick<ReplicaStore, 'get' | 'keysIn' | 'partitions' | 'tree'>
+  readonly transfers: Pick<TransferState, 'substitutesFor'>
 }
 
-/** Null for a question that nobody here answers. */
-export function inspectMode(
-  house: Kept,
+/** Returns null for an unknown or invalid query. */
+export function inspectPartitions(
+  ctx: InspectedNode,
   about: string,
   args: Readonly<Record<string, string>>,
-): DigestsAnswer | RootsAnswer | ChildrenAnswer | null {
+): DigestsPage | MerkleRootsPage | MerkleChildrenPage | null {
   const from = Number(args.partition ?? 0)
   if (!Number.isInteger(from) || from < 0) return null
   switch (about) {
     case 'digests':
-      return digests(house, from, args.after ?? null)
+      return digestsPage(ctx, from, args.after ?? null)
     case 'roots':
-      return roots(house, from)
+      return rootsPage(ctx, from)
     case 'children':
-      return from < house.membership.ring.partitions ? children(house, from, args.paths ?? '') : null
+      return from < ctx.membership.ring.partitions ? childrenPage(ctx, from, args.paths ?? '') : null
     default:
       return null
   }
 }
 
-function digests({ membership, copies, versioning }: Kept, from: number, after: string | null): DigestsAnswer {
+function digestsPage({ membership, copies, versioning }: InspectedNode, from: number, after: string | null): DigestsPage {
   const entries: [number, string, string][] = []
   let bytes = 0
-  for (const partition of ascending(copies.partitions()).filter((one) => one >= from)) {
+  for (const partition of ascending(copies.partitions()).filter((candidate) => candidate >= from)) {
     for (const key of [...copies.keysIn(partition)].sort()) {
       if (partition === from && after !== null && key <= after) continue
       const copy = copies.get(key)
       if (copy === null) continue
       const last = entries.at(-1)
-      if (bytes > MOST_BYTES && last !== undefined) {
+      if (bytes > MAX_PAGE_BYTES && last !== undefined) {
         return { mapDigest: membership.ring.digest, entries, next: { partition: last[0], after: last[1] } }
       }
       const digest = versioning.digest(copy)
       entries.push([partition, key, digest])
-      bytes += weight(key) + digest.length + 12
+      bytes += maxJsonBytes(key) + digest.length + 12
     }
   }
   return { mapDigest: membership.ring.digest, entries, next: null }
 }
 
-/** Bytes as JSON, at most. */
-function weight(text: string): number {
+function maxJsonBytes(text: string): number {
   return 6 * text.length
 }
 
-function roots({ id, membership, copies, transfers }: Kept, from: number): RootsAnswer {
+function rootsPage({ id, membership, copies, transfers }: InspectedNode, from: number): MerkleRootsPage {
   const { ring } = membership
-  const kept = new Set(copies.partitions())
+  const stored = new Set(copies.partitions())
   const found: { partition: number; root: string; keys: number; arriving: boolean }[] = []
   for (let partition = from; partition < ring.partitions; partition++) {
-    if (!kept.has(partition) && !ring.homes(partition).includes(id)) continue
-    if (found.length * 100 > MOST_BYTES) return { mapDigest: ring.digest, roots: found, next: partition }
+    if (!stored.has(partition) && !ring.replicasOf(partition).includes(id)) continue
+    if (found.length * 100 > MAX_PAGE_BYTES) return { mapDigest: ring.digest, roots: found, next: partition }
     const tree = copies.tree(partition)
-    found.push({ partition, root: tree.root, keys: tree.size, arriving: transfers.arriving(partition) !== null })
+    found.push({ partition, root: tree.root, keys: tree.size, arriving: transfers.substitutesFor(partition) !== null })
   }
   return { mapDigest: ring.digest, roots: found, next: null }
 }
 
-/** Of the paths asked about as many as fit, in their order: at least one. */
-function children({ copies }: Kept, partition: number, paths: string): ChildrenAnswer {
+/** Answers for as many of the paths as fit in a page, in order, and for at least one. */
+function childrenPage({ copies }: InspectedNode, partition: number, paths: string): MerkleChildrenPage {
   const tree = copies.tree(partition)
   const answers: { hashes: readonly string[]; keys: readonly (readonly [string, string])[] }[] = []
   let bytes = 0
   for (const path of paths.split(',')) {
-    if (bytes > MOST_BYTES / 2) break
-    const answer = { hashes: tree.children(path), keys: tree.isLeaf(path) ? tree.keys(path) : [] }
-    answers.push(answer)
-    bytes += answer.hashes.length * 20 + answer.keys.reduce((sum, [key, digest]) => sum + weight(key) + digest.length + 8, 0)
+    if (bytes > MAX_PAGE_BYTES / 2) break
+    const reply = { hashes: tree.children(path), keys: tree.isLeaf(path) ? tree.keys(path) : [] }
+    answers.push(reply)
+    bytes += reply.hashes.length * 20 + reply.keys.reduce((sum, [key, digest]) => sum + maxJsonBytes(key) + digest.length + 8, 0)
   }
   return { answers }
 }

@@ -1,72 +1,74 @@
-/** What screens, health, `expect` and invariants may ask a node (status.ts). Answers are plain data of at most 64 KB and change nothing. */
+/**
+ * A node's handlers for `inspect` queries, whose types are in node-status.ts. They are read-only and return plain data of at most 64 KB.
+ */
 import { unreachable } from '../../machine/assert.ts'
 import type { EndpointId, InspectQuery } from '../../machine/contract.ts'
 import { utf8Length } from '../limits.ts'
-import type { CopyStore } from './copies.ts'
-import { inspectMode } from './inspect-mode.ts'
-import type { Kernel } from './kernel.ts'
-import type { RecordLine } from './records.ts'
-import { showHistory } from './ring/history.ts'
+import type { InMemoryReplicaStore } from './copies.ts'
+import { inspectPartitions } from './inspect-mode.ts'
+import type { NodeKernel } from './kernel.ts'
+import type { RecordSummary } from './records.ts'
+import { formatMembershipHistory } from './ring/history.ts'
 import type { Ring } from './ring/ring.ts'
-import { distinct, siblingsOf } from './siblings.ts'
-import type { DynamoStatus, HealedAnswer, PeekAnswer } from './status.ts'
+import { countSiblings, distinctWrites } from './siblings.ts'
+import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './status.ts'
 import { byActor } from './versions/causality.ts'
-import type { Clock, Copy } from './versions.ts'
+import type { KeyCopy, VectorClock } from './versions.ts'
 
-const LONGEST_PEEK = 60_000
-const MOST_LINES = 200
-/** Partitions whose homes are looked at for each status. */
-const MOST_LISTED = 64
-/** Versions that a peek lists: beyond them only their number is told. */
-const MOST_VERSIONS = 50
+const MAX_REPLY_BYTES = 60_000
+const MAX_LINES = 200
+/** Number of partitions whose replica lists are checked for duplicates in each status. */
+const MAX_CHECKED_PARTITIONS = 64
+/** A peek lists at most this many versions, and only counts the rest. */
+const MAX_VERSIONS = 50
 
-/** One version, for people. */
+/** One version of a key, formatted for display. */
 export interface VersionLine {
-  /** Null is a tombstone; cut. */
+  /** The value, truncated, or null for a tombstone. */
   readonly value: string | null
   readonly op: string
-  /** The event that made it: `(n1,2)`. */
+  /** The version's dot, such as `(n1,2)`. */
   readonly dot: string
-  /** Its own clock (classic), else what the whole copy has seen: `[(n1,2),(n2,1)]`. */
+  /** The version's vector clock with `versions=classic`, otherwise the copy's: `[(n1,2),(n2,1)]`. */
   readonly clock: string
   readonly from: 'own' | 'hint'
 }
 
-export type Peek = PeekAnswer & { readonly versions: readonly VersionLine[] }
+export type KeyPeek = KeyPeekSummary & { readonly versions: readonly VersionLine[] }
 
-export interface LogAnswer {
-  /** The last position of each stream, and how much of it is durable. */
+export interface DynamoLogPage {
+  /** The last written and the last durable position of each stream. */
   readonly log: { readonly last: number; readonly durable: number }
   readonly bulk: { readonly last: number; readonly durable: number }
-  readonly entries: readonly RecordLine[]
+  readonly entries: readonly RecordSummary[]
 }
 
-export function inspect(kernel: Kernel, copies: CopyStore, query: InspectQuery): unknown {
+export function inspectNode(kernel: NodeKernel, copies: InMemoryReplicaStore, query: InspectQuery): unknown {
   switch (query.what) {
     case 'status':
-      return status(kernel, copies)
+      return buildStatus(kernel, copies)
     case 'log':
-      return log(kernel, query.limit ?? MOST_LINES)
+      return buildLogPage(kernel, query.limit ?? MAX_LINES)
     case 'peek':
-      return peek(kernel, query.key)
+      return peekKey(kernel, query.key)
     case 'mode':
-      return about(kernel, copies, query.about, query.args)
+      return inspectTopic(kernel, copies, query.about, query.args)
     default:
       return unreachable(query)
   }
 }
 
-function status(kernel: Kernel, copies: CopyStore): DynamoStatus {
+function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoStatus {
   const { membership, detector, transfers } = kernel
   return {
     id: kernel.id,
-    life: kernel.life,
+    life: kernel.incarnation,
     isMember: membership.isMember,
     departure: membership.departure,
     members: membership.ring.members,
-    history: showHistory(membership.history),
+    history: formatMembershipHistory(membership.history),
     mapDigest: membership.ring.digest,
-    doubled: doubledIn(membership.ring),
+    doubled: countDuplicateReplicaLists(membership.ring),
     keys: copies.size,
     partitions: copies.partitions().length,
     hints: hintCounts(kernel),
@@ -74,99 +76,99 @@ function status(kernel: Kernel, copies: CopyStore): DynamoStatus {
     incoming: transfers.incoming,
     uncounted: transfers.uncounted,
     outgoing: transfers.outgoing,
-    repairs: Object.fromEntries(copies.healing.causes),
-    unsynced: copies.buffered,
-    siblings: copies.mostSiblings,
+    repairs: Object.fromEntries(copies.repairLog.countsByCause),
+    unsynced: copies.bufferedCount,
+    siblings: copies.maxSiblings,
     dropped: Object.fromEntries(kernel.dropped),
     counters: Object.fromEntries(kernel.counters),
   }
 }
 
-/** Lists are kept by the ring, so that only the first look at a new one costs. */
-function doubledIn({ partitions, homes }: Ring): number {
-  const listed = Array.from({ length: Math.min(partitions, MOST_LISTED) }, (_, partition) => homes(partition))
+/** The ring caches its replica lists, so only the first call for a ring is costly. */
+function countDuplicateReplicaLists({ partitions, replicasOf: replicas }: Ring): number {
+  const listed = Array.from({ length: Math.min(partitions, MAX_CHECKED_PARTITIONS) }, (_, partition) => replicas(partition))
   return listed.filter((nodes) => new Set(nodes).size < nodes.length).length
 }
 
-function hintCounts({ hints }: Kernel): Readonly<Record<EndpointId, number>> {
-  return Object.fromEntries(hints.homes.map((home) => [home, hints.count(home)]))
+function hintCounts({ hints }: NodeKernel): Readonly<Record<EndpointId, number>> {
+  return Object.fromEntries(hints.replicas.map((replica) => [replica, hints.count(replica)]))
 }
 
-function log(kernel: Kernel, limit: number): LogAnswer {
-  const entries: RecordLine[] = []
+function buildLogPage(kernel: NodeKernel, limit: number): DynamoLogPage {
+  const entries: RecordSummary[] = []
   let bytes = 0
-  for (const line of [...kernel.recent.newest(Math.min(limit, MOST_LINES))].reverse()) {
+  for (const line of [...kernel.recentRecords.newest(Math.min(limit, MAX_LINES))].reverse()) {
     bytes += utf8Length(JSON.stringify(line))
-    if (bytes > LONGEST_PEEK) break
+    if (bytes > MAX_REPLY_BYTES) break
     entries.unshift(line)
   }
-  return { log: kernel.written('log'), bulk: kernel.written('bulk'), entries }
+  return { log: kernel.positionsOf('log'), bulk: kernel.positionsOf('bulk'), entries }
 }
 
-function peek({ copies, hints, versioning }: Kernel, key: string): Peek {
-  const [own, hinted] = [copies.get(key), hints.of(key)]
+function peekKey({ copies, hints, versioning }: NodeKernel, key: string): KeyPeek {
+  const [own, hinted] = [copies.get(key), hints.mergedCopyOf(key)]
   return {
     key,
-    value: fitting(shown(own)),
-    siblings: own === null ? 0 : siblingsOf(own),
+    value: truncateValue(formatValues(own)),
+    siblings: own === null ? 0 : countSiblings(own),
     digest: own === null ? null : versioning.digest(own),
-    hinted: hinted === null ? null : cut(shown(hinted) ?? 'none', 1_000),
-    versions: [...lines(own, 'own'), ...lines(hinted, 'hint')].slice(-MOST_VERSIONS),
+    hinted: hinted === null ? null : truncate(formatValues(hinted) ?? 'none', 1_000),
+    versions: [...versionLines(own, 'own'), ...versionLines(hinted, 'hint')].slice(-MAX_VERSIONS),
   }
 }
 
-/** The values sorted and joined; null when there is none, or tombstones only. */
-function shown(copy: Copy | null): string | null {
-  const values = distinct(copy?.versions ?? []).flatMap(({ value }) => (value === null ? [] : [value]))
+/** Returns the values sorted and joined, or null if there are none apart from tombstones. */
+function formatValues(copy: KeyCopy | null): string | null {
+  const values = distinctWrites(copy?.versions ?? []).flatMap(({ value }) => (value === null ? [] : [value]))
   return values.length === 0 ? null : [...values].sort().join(' | ')
 }
 
-function lines(copy: Copy | null, from: VersionLine['from']): readonly VersionLine[] {
+function versionLines(copy: KeyCopy | null, from: VersionLine['from']): readonly VersionLine[] {
   if (copy === null) return []
   return copy.versions.map(({ value, op, dot, clock }) => ({
-    value: value === null ? null : cut(value, 120),
+    value: value === null ? null : truncate(value, 120),
     op,
     dot: `(${dot.actor},${dot.n})`,
-    clock: cut(showClock(Object.keys(clock).length > 0 ? clock : copy.seen.clock), 500),
+    clock: truncate(formatClock(Object.keys(clock).length > 0 ? clock : copy.seen.clock), 500),
     from,
   }))
 }
 
-/** As the paper writes it: `[(n1,2),(n2,1)]`. */
-function showClock(clock: Clock): string {
+/** Formats a vector clock in the notation of the Dynamo paper: `[(n1,2),(n2,1)]`. */
+function formatClock(clock: VectorClock): string {
   const entries = Object.entries(clock).sort(([a], [b]) => byActor(a, b))
   return `[${entries.map(([actor, n]) => `(${actor},${n})`).join(',')}]`
 }
 
-function about(kernel: Kernel, copies: CopyStore, what: string, args: Readonly<Record<string, string>>): unknown {
+function inspectTopic(kernel: NodeKernel, copies: InMemoryReplicaStore, what: string, args: Readonly<Record<string, string>>): unknown {
   switch (what) {
     case 'healed':
-      return healed(copies, kernel.nowUs, args.key ?? null)
+      return recentRepairs(copies, kernel.nowUs, args.key ?? null)
     case 'counters':
       return Object.fromEntries(kernel.counters)
     default:
-      return inspectMode(kernel, what, args)
+      return inspectPartitions(kernel, what, args)
   }
 }
 
-/** Of one key or of all. */
-function healed(copies: CopyStore, nowUs: number, wanted: string | null): HealedAnswer {
-  const found: HealedAnswer['healed'][number][] = []
+/** Returns the recent repairs of one key, or of all keys if `onlyKey` is null. */
+function recentRepairs(copies: InMemoryReplicaStore, nowUs: number, onlyKey: string | null): RepairsPage {
+  const found: RepairsPage['healed'][number][] = []
   let bytes = 0
-  for (const { key, cause, atUs } of [...copies.healing.newest].reverse()) {
-    if (wanted !== null && key !== wanted) continue
-    const one = { key, cause, agoMs: Math.max(0, Math.round((nowUs - atUs) / 1_000)) }
-    bytes += utf8Length(JSON.stringify(one))
-    if (bytes > LONGEST_PEEK) break
-    found.unshift(one)
+  for (const { key, cause, atUs } of [...copies.repairLog.recent].reverse()) {
+    if (onlyKey !== null && key !== onlyKey) continue
+    const repair = { key, cause, agoMs: Math.max(0, Math.round((nowUs - atUs) / 1_000)) }
+    bytes += utf8Length(JSON.stringify(repair))
+    if (bytes > MAX_REPLY_BYTES) break
+    found.unshift(repair)
   }
   return { healed: found }
 }
 
-function fitting(value: string | null): string | null {
-  return value === null || utf8Length(value) <= LONGEST_PEEK ? value : cut(value, LONGEST_PEEK / 4)
+function truncateValue(value: string | null): string | null {
+  return value === null || utf8Length(value) <= MAX_REPLY_BYTES ? value : truncate(value, MAX_REPLY_BYTES / 4)
 }
 
-function cut(text: string, length: number): string {
+function truncate(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length - 1)}…`
 }

@@ -1,31 +1,30 @@
-/** Copies as background work sends them: pairs of key and copy, in messages of bounded size. */
+/** Size-limited batches of (key, copy) pairs, as sent by hinted handoff, anti-entropy and partition transfers. */
 import { utf8Length } from '../limits.ts'
 import { readCount, readKey, readList, readPair } from '../shape.ts'
-import { readCopy } from './shape.ts'
-import type { Copy } from './versions.ts'
+import { parseCopy } from './shape.ts'
+import type { KeyCopy } from './versions.ts'
 
-export type Item = readonly [key: string, copy: Copy]
+export type CopyItem = readonly [key: string, copy: KeyCopy]
 
-/** A message of background work holds no more than this, but for one copy that is larger alone. */
-export const MOST_BYTES = 48 * 1024
-export const MOST_ITEMS = 200
+/** Size limit of a batch. A single larger copy is sent alone. */
+export const MAX_BATCH_BYTES = 48 * 1024
+export const MAX_BATCH_ITEMS = 200
 
 /**
- * A client may not make a copy larger than this. Sides that cannot hear each other may each make one, and what all of them made must
- * still travel as one message (1 MiB, node/fragments.ts) when they meet, or nobody can read or mend the key any more: six such copies,
- * one for each of five nodes that are all cut apart and one to spare, take 6 x 160 KiB = 960 KiB, which leaves the envelope 64 KiB.
- * A value has 64 KiB at most, so two of the largest are siblings and a third is refused.
+ * A client write may not grow a copy beyond this size. Each side of a network partition can create such a copy, and their merge must fit
+ * into one message (1 MiB), or the key could never be read or repaired. Six copies (five isolated nodes and one to spare) take 960 KiB,
+ * which leaves 64 KiB for the envelope. The limit allows two siblings of the maximum value size (64 KiB), but not three.
  */
-export const MOST_COPY_BYTES = 160 * 1024
+export const MAX_COPY_BYTES = 160 * 1024
 
-/** What the copy takes on the wire, closely; never too little. */
-export function bytesOf(key: string, copy: Copy): number {
+/** Returns a tight upper bound on the encoded size of a copy. */
+export function wireSizeOf(key: string, copy: KeyCopy): number {
   const texts = copy.versions.reduce((sum, { value }) => sum + utf8Length(value ?? '') - 3 * (value?.length ?? 0), 0)
-  return sizeOf(key, copy) + texts
+  return roughWireSizeOf(key, copy) + texts
 }
 
-/** What an item takes on the wire, roughly; never too little. */
-export function sizeOf(key: string, copy: Copy): number {
+/** Returns a cheap upper bound on the encoded size of a copy. */
+export function roughWireSizeOf(key: string, copy: KeyCopy): number {
   let bytes = 3 * key.length + 32 + clockSize(copy.seen.clock) + 24 * copy.seen.dots.length
   for (const { value, clock, op } of copy.versions) bytes += 64 + 3 * (value?.length ?? 0) + op.length + clockSize(clock)
   return bytes
@@ -35,39 +34,39 @@ function clockSize(clock: Readonly<Record<string, number>>): number {
   return 20 * Object.keys(clock).length
 }
 
-/** As many of the items, from the first, as one message takes; at least one. */
-export function fitting(items: readonly Item[]): readonly Item[] {
+/** Returns the longest prefix of `items` that fits into one message, but at least one item. */
+export function takeBatch(items: readonly CopyItem[]): readonly CopyItem[] {
   let bytes = 0
   let count = 0
   for (const [key, copy] of items) {
-    bytes += sizeOf(key, copy)
-    if (count > 0 && (bytes > MOST_BYTES || count >= MOST_ITEMS)) break
+    bytes += roughWireSizeOf(key, copy)
+    if (count > 0 && (bytes > MAX_BATCH_BYTES || count >= MAX_BATCH_ITEMS)) break
     count++
   }
   return items.slice(0, count)
 }
 
-export interface ReadItems {
-  readonly items: readonly Item[]
-  /** Places in the list of what could not be read: one bad item must not hold up the others. */
+export interface ParsedCopyItems {
+  readonly items: readonly CopyItem[]
+  /** Indexes of the malformed items, which must not block the valid ones. */
   readonly bad: readonly number[]
 }
 
-/** From a message. Undefined: it is no list. */
-export function readItems(raw: unknown): ReadItems | undefined {
-  if (!Array.isArray(raw) || raw.length > MOST_ITEMS) return undefined
-  const items: Item[] = []
+/** Returns undefined if the input is not a list of acceptable length. */
+export function parseCopyItems(raw: unknown): ParsedCopyItems | undefined {
+  if (!Array.isArray(raw) || raw.length > MAX_BATCH_ITEMS) return undefined
+  const items: CopyItem[] = []
   const bad: number[] = []
-  for (const [i, one] of (raw as readonly unknown[]).entries()) {
-    const item = readPair(one, readKey, readCopy)
+  for (const [i, entry] of (raw as readonly unknown[]).entries()) {
+    const item = readPair(entry, readKey, parseCopy)
     if (item === undefined) bad.push(i)
     else items.push(item)
   }
   return { items, bad }
 }
 
-/** Places that a peer says it could not read. Undefined: it says nothing of the kind. */
-export function readPlaces(raw: unknown): ReadonlySet<number> | undefined {
-  const places = readList(raw, readCount, MOST_ITEMS)
-  return places === undefined ? undefined : new Set(places)
+/** Parses the indexes of the items that a peer rejected. Returns undefined if the list is malformed. */
+export function parseRefusedIndexes(raw: unknown): ReadonlySet<number> | undefined {
+  const indexes = readList(raw, readCount, MAX_BATCH_ITEMS)
+  return indexes === undefined ? undefined : new Set(indexes)
 }

@@ -1,112 +1,115 @@
-/** A node comes into the ring (§4.8.1): what its seed knows first, then its own change. A seed that is not there changes nothing. */
+/**
+ * Handles a node's own join (Dynamo §4.8.1): it fetches the history from a seed, then records and announces its join. If the seed is
+ * unreachable, nothing changes.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import type { Gossip } from './gossip.ts'
-import type { Answer, House } from './house.ts'
-import { readChanges, union } from './map-history.ts'
-import type { NodeMap } from './membership.ts'
-import { refuse } from './refusal.ts'
-import { membersOf } from './ring/history.ts'
-import type { Change } from './ring/ring.ts'
+import type { NodeContext, Respond } from './house.ts'
+import { mergeHistories, parseMembershipChanges } from './map-history.ts'
+import type { MembershipMap } from './membership.ts'
+import { refuseChange } from './refusal.ts'
+import { ringMembersOf } from './ring/history.ts'
+import type { RingChange } from './ring/ring.ts'
 
-const SEED_PATIENCE_US = 1_000_000
-/** A join that its seed did not acknowledge is told to so many others before its client hears that nobody knows. */
-const MOST_TELLINGS = 5
-/** Requests of one client that wait for one join; more are not answered. */
-const MOST_WAITING = 64
+const SEED_TIMEOUT_US = 1_000_000
+/** If the seed does not acknowledge the join, this many other members are tried before the outcome is reported as unknown. */
+const MAX_ANNOUNCEMENTS = 5
+/** Maximum number of retried requests that wait for one join. Further ones are dropped. */
+const MAX_WAITING = 64
 
-export class Joins {
-  readonly #house: House
-  readonly #map: NodeMap
+export class JoinHandler {
+  readonly #ctx: NodeContext
+  readonly #map: MembershipMap
   readonly #gossip: Gossip
-  /** Who asked for the newest join: asking again, having heard nothing, is no second join. */
-  #asker: EndpointId | null = null
-  #waiting: Answer[] = []
+  /** The client that requested the latest join, so that its retries are idempotent. */
+  #requester: EndpointId | null = null
+  #waiting: Respond[] = []
 
-  constructor(house: House, map: NodeMap, gossip: Gossip) {
-    this.#house = house
+  constructor(ctx: NodeContext, map: MembershipMap, gossip: Gossip) {
+    this.#ctx = ctx
     this.#map = map
     this.#gossip = gossip
   }
 
-  /** `known`: what the asker was told of the map. */
-  join(from: EndpointId, wanted: unknown, known: readonly Change[], answer: Answer): void {
-    const { id } = this.#house
+  /** `known` is the part of the membership history that the client has seen. */
+  join(from: EndpointId, requestedSeed: unknown, known: readonly RingChange[], reply: Respond): void {
+    const { id } = this.#ctx
     if (this.#waiting.length > 0) {
-      if (from !== this.#asker) refuse(answer, `${id} is joining already`)
-      else if (this.#waiting.length < MOST_WAITING) this.#waiting.push(answer)
-      else this.#house.drop('too-many-wait-for-join')
+      if (from !== this.#requester) refuseChange(reply, `${id} is joining already`)
+      else if (this.#waiting.length < MAX_WAITING) this.#waiting.push(reply)
+      else this.#ctx.drop('too-many-wait-for-join')
       return
     }
     if (this.#map.ring.members.includes(id)) {
-      if (from === this.#asker) answer({ type: 'changed', node: id }, this.#map.position)
-      else refuse(answer, `${id} is in the ring already`)
+      if (from === this.#requester) reply({ type: 'changed', node: id }, this.#map.position)
+      else refuseChange(reply, `${id} is in the ring already`)
       return
     }
-    const seed = wanted ?? this.#anySeed()
+    const seed = requestedSeed ?? this.#pickSeed()
     if (typeof seed !== 'string' || !isNode(seed)) {
-      refuse(answer, 'no seed is known')
+      refuseChange(reply, 'no seed is known')
       return
     }
     if (seed === id) {
-      refuse(answer, `${id} cannot be its own seed`)
+      refuseChange(reply, `${id} cannot be its own seed`)
       return
     }
-    this.#asker = from
-    this.#waiting = [answer]
-    this.#house.ask(seed, { type: 'map' }, SEED_PATIENCE_US, (said) => {
-      const heard = said === null ? null : readChanges(said.history)
-      if (heard === null) return this.#refuse(`seed ${seed} does not answer`)
-      const history = heard.length === 0 ? heard : union(heard, known)
-      this.#map.learn(history)
-      // Who was removed comes back with nothing: also its hints are gone for good before anybody hears of it.
-      this.#house.whenDurable(this.#map.emptied, () => this.#joinWith(seed, history), 'bulk')
+    this.#requester = from
+    this.#waiting = [reply]
+    this.#ctx.call(seed, { type: 'map' }, SEED_TIMEOUT_US, (response) => {
+      const seedHistory = response === null ? null : parseMembershipChanges(response.history)
+      if (seedHistory === null) return this.#refuse(`seed ${seed} does not answer`)
+      const history = seedHistory.length === 0 ? seedHistory : mergeHistories(seedHistory, known)
+      this.#map.merge(history)
+      // A removed node must rejoin empty, so wait until the deletion of its hints is durable.
+      this.#ctx.whenDurable(this.#map.hintsClearedPosition, () => this.#joinWith(seed, history), 'bulk')
     })
   }
 
-  #joinWith(seed: EndpointId, history: readonly Change[]): void {
-    const why = this.#obstacle(seed, history)
+  #joinWith(seed: EndpointId, history: readonly RingChange[]): void {
+    const why = this.#whyCannotJoin(seed, history)
     if (why !== null) this.#refuse(why)
     else if (this.#map.joinWith(history) === null) this.#refuse('the map is full')
-    else this.#tell(seed, MOST_TELLINGS)
+    else this.#announce(seed, MAX_ANNOUNCEMENTS)
   }
 
-  /** Why this node cannot join with what the seed knows; null if it can. */
-  #obstacle(seed: EndpointId, history: readonly Change[]): string | null {
-    const { id } = this.#house
-    // Together with what this node knows itself: the seed may not have heard yet that it left.
-    const members = membersOf(union(history, this.#map.history))
-    // A ring that everybody left may be begun again by one who comes back.
+  /** Returns the reason why this node cannot join with the seed's history, or null if it can. */
+  #whyCannotJoin(seed: EndpointId, history: readonly RingChange[]): string | null {
+    const { id } = this.#ctx
+    // Include the local history, because the seed may not know yet that this node has left.
+    const members = ringMembersOf(mergeHistories(history, this.#map.history))
+    // A returning node may restart a ring that all members have left.
     const empty = members.length === 0 && history.length > 0
     if (!members.includes(seed) && !empty) return `seed ${seed} is in no ring itself`
     return members.includes(id) ? `${id} is in the ring of ${seed} already` : null
   }
 
-  /** `maybe`: it is recorded all the same. */
+  /** `maybe` means that the join has been recorded despite the refusal. */
   #refuse(why: string, maybe = false): void {
-    this.#end((answer) => refuse(answer, why, maybe))
-    if (!maybe) this.#asker = null
+    this.#replyToAll((reply) => refuseChange(reply, why, maybe))
+    if (!maybe) this.#requester = null
   }
 
-  #end(tell: (answer: Answer) => void): void {
+  #replyToAll(send: (reply: Respond) => void): void {
     const waiting = this.#waiting
     this.#waiting = []
-    for (const answer of waiting) tell(answer)
+    for (const reply of waiting) send(reply)
   }
 
-  #anySeed(): EndpointId | null {
-    const seeds = (this.#house.options.seeds ?? []).filter((seed) => seed !== this.#house.id)
-    return seeds.length === 0 ? null : this.#house.random.pick(seeds)
+  #pickSeed(): EndpointId | null {
+    const seeds = (this.#ctx.options.seeds ?? []).filter((seed) => seed !== this.#ctx.id)
+    return seeds.length === 0 ? null : this.#ctx.random.pick(seeds)
   }
 
-  #tell(to: EndpointId, left: number): void {
-    this.#gossip.with(to, (agreed) => {
+  #announce(to: EndpointId, attemptsLeft: number): void {
+    this.#gossip.exchangeWith(to, (agreed) => {
       const map = this.#map
-      const next = agreed || left === 0 || map.peers.length === 0 ? null : this.#house.random.pick(map.peers)
-      if (next !== null) return this.#tell(next, left - 1)
-      map.joining = false
-      if (agreed) this.#end((answer) => answer({ type: 'changed', node: this.#house.id, history: map.history }))
-      // It is recorded and goes on spreading from here.
+      const next = agreed || attemptsLeft === 0 || map.peers.length === 0 ? null : this.#ctx.random.pick(map.peers)
+      if (next !== null) return this.#announce(next, attemptsLeft - 1)
+      map.isJoining = false
+      if (agreed) this.#replyToAll((reply) => reply({ type: 'changed', node: this.#ctx.id, history: map.history }))
+      // The join is recorded, and gossip will still spread it.
       else this.#refuse('it is recorded, but no member has heard of it yet', true)
     })
   }

@@ -1,56 +1,64 @@
-/**
- * The house that a node's parts live in: time, questions and answers, the disk, and what leaves in one step. It decides nothing about
- * the store.
- */
+/** The implementation of `NodeContext`: timers, RPC, the write-ahead log and the output of each step. It contains no Dynamo logic. */
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId, Message, Output, Stream } from '../../machine/contract.ts'
 import { emptyOutput } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
-import type { NodeRoleOptions } from '../mode.ts'
+import type { NodeMachineOptions } from '../mode.ts'
 import { Timers } from '../timers.ts'
-import { type Bug, bugs } from './bugs.ts'
-import { Calls } from './calls.ts'
-import type { Admission, Answer, Body, Copies, Detector, Hints, House, Membership, StoredRecord, Transfers } from './house.ts'
-import { Needed } from './needed.ts'
-import { Received } from './received.ts'
-import { encodeRecord, RecentRecords, streamOf } from './records.ts'
-import { type DynamoOptions, readOptions } from './settings.ts'
+import { bugs, type DynamoBug } from './bugs.ts'
+import { DynamoRpcCaller } from './calls.ts'
+import type {
+  AdmissionControl,
+  DynamoRecord,
+  HintStorage,
+  MessageBody,
+  NodeContext,
+  PeerFailureDetector,
+  ReplicaStore,
+  Respond,
+  RingMembership,
+  TransferState,
+} from './house.ts'
+import { LiveRecordIndex } from './needed.ts'
+import { DuplicateFilter } from './received.ts'
+import { encodeDynamoRecord, RecentRecords, streamOf } from './records.ts'
+import { type DynamoOptions, parseDynamoOptions } from './settings.ts'
 import type { Versioning } from './versions.ts'
 
-type Residents = Pick<House, 'membership' | 'copies' | 'hints' | 'detector' | 'transfers' | 'admission'>
+type Components = Pick<NodeContext, 'membership' | 'copies' | 'hints' | 'detector' | 'transfers' | 'admission'>
 
-type Server = (from: EndpointId, body: Body, answer: Answer) => void
+type RequestHandler = (from: EndpointId, body: MessageBody, reply: Respond) => void
 
-/** Names of counters come from our own code: more than this is a leak. */
-const MOST_COUNTERS = 512
+/** Counter names are fixed in the code, so exceeding this limit indicates a leak. */
+const MAX_COUNTERS = 512
 
-export class Kernel implements House {
+export class NodeKernel implements NodeContext {
   readonly id: EndpointId
-  readonly bug: Bug
+  readonly bug: DynamoBug
   readonly random: Random
   readonly versioning: Versioning
   readonly counters = new Map<string, number>()
   readonly dropped = new Map<string, number>()
-  readonly recent = new RecentRecords()
-  readonly needed: Readonly<Record<Stream, Needed>> = { log: new Needed(), bulk: new Needed() }
+  readonly recentRecords = new RecentRecords()
+  readonly liveRecords: Readonly<Record<Stream, LiveRecordIndex>> = { log: new LiveRecordIndex(), bulk: new LiveRecordIndex() }
   options: DynamoOptions
-  life = 0
+  incarnation = 0
   wallMs = 0
   readonly #timers = new Timers()
-  readonly #received = new Received()
-  readonly #servers = new Map<string, Server>()
+  readonly #duplicates = new DuplicateFilter()
+  readonly #handlers = new Map<string, RequestHandler>()
   readonly #positions: Record<Stream, number> = { log: 0, bulk: 0 }
   readonly #durable: Record<Stream, number> = { log: 0, bulk: 0 }
   readonly #waiting: Readonly<Record<Stream, DurableQueue>> = { log: new DurableQueue(), bulk: new DurableQueue() }
-  #calls: Calls | null = null
-  #residents: Residents | null = null
+  #rpc: DynamoRpcCaller | null = null
+  #components: Components | null = null
   #output: Output = emptyOutput()
 
-  /** Throws RangeError for settings that do not parse and for an unknown bug. */
-  constructor({ id, settings, bug, random }: NodeRoleOptions, versioningOf: (options: DynamoOptions, bug: Bug) => Versioning) {
+  /** Throws RangeError for invalid settings or an unknown bug name. */
+  constructor({ id, settings, bug, random }: NodeMachineOptions, versioningOf: (options: DynamoOptions, bug: DynamoBug) => Versioning) {
     this.id = id
-    this.options = readOptions(settings)
-    this.bug = knownBug(bug)
+    this.options = parseDynamoOptions(settings)
+    this.bug = parseBug(bug)
     this.random = random
     this.versioning = versioningOf(this.options, this.bug)
   }
@@ -59,65 +67,65 @@ export class Kernel implements House {
     return this.#timers.nowUs
   }
 
-  get membership(): Membership {
-    return this.#all.membership
+  get membership(): RingMembership {
+    return this.#attached.membership
   }
-  get copies(): Copies {
-    return this.#all.copies
+  get copies(): ReplicaStore {
+    return this.#attached.copies
   }
-  get hints(): Hints {
-    return this.#all.hints
+  get hints(): HintStorage {
+    return this.#attached.hints
   }
-  get detector(): Detector {
-    return this.#all.detector
+  get detector(): PeerFailureDetector {
+    return this.#attached.detector
   }
-  get transfers(): Transfers {
-    return this.#all.transfers
+  get transfers(): TransferState {
+    return this.#attached.transfers
   }
-  get admission(): Admission {
-    return this.#all.admission
-  }
-
-  /** Before this no part may ask for another: they are made one after another. */
-  settle(residents: Residents): void {
-    this.#residents = residents
+  get admission(): AdmissionControl {
+    return this.#attached.admission
   }
 
-  // -- what the machine does with it
+  /** Wires up the components. They must not access each other before this call, for example in their constructors. */
+  attach(components: Components): void {
+    this.#components = components
+  }
 
-  /** Which life this is: names the node's questions, so that answers to a former life are not taken for ours. */
-  start(life: number): void {
-    this.life = life
-    this.#calls = new Calls({
-      token: `${this.id}.${life}`,
+  // -- called by DynamoNode
+
+  /** The incarnation becomes part of every request id, so that replies to an earlier incarnation are ignored. */
+  start(incarnation: number): void {
+    this.incarnation = incarnation
+    this.#rpc = new DynamoRpcCaller({
+      idPrefix: `${this.id}.${incarnation}`,
       timers: this.#timers,
       send: (to, body) => {
-        this.detector.asked(to)
-        this.tell(to, body)
+        this.detector.recordRequest(to)
+        this.send(to, body)
       },
-      heard: (peer) => this.detector.heard(peer),
+      onReply: (peer) => this.detector.recordReply(peer),
     })
   }
 
-  /** A record that was on the disk when this life began. */
-  found(stream: Stream, position: number, record: StoredRecord, bytes: number): void {
-    this.recent.add(position, record)
-    this.needed[stream].add(position, record, bytes)
+  /** Accounts for a record that was read from the disk at startup. */
+  recoverRecord(stream: Stream, position: number, record: DynamoRecord, bytes: number): void {
+    this.recentRecords.add(position, record)
+    this.liveRecords[stream].add(position, record, bytes)
   }
 
-  /** So many were there. */
-  recovered(stream: Stream, count: number): void {
+  /** Marks the `count` recovered records of a stream as written and durable. */
+  finishRecovery(stream: Stream, count: number): void {
     this.#positions[stream] = count
     this.#durable[stream] = count
   }
 
-  now(nowUs: number, wallMs: number): void {
+  setTime(nowUs: number, wallMs: number): void {
     assert(nowUs >= this.#timers.nowUs, 'time never goes back')
     this.#timers.nowUs = nowUs
     this.wallMs = wallMs
   }
 
-  /** When this node wanted its next turn: late by much means that it slept itself. */
+  /** The time of the next timer. A step that comes much later means that the process was paused. */
   get deadlineUs(): number {
     return this.#timers.deadlineUs
   }
@@ -126,53 +134,53 @@ export class Kernel implements House {
     this.#timers.runDue()
   }
 
-  stored(stream: Stream, upTo: number): void {
+  markDurable(stream: Stream, upTo: number): void {
     assert(upTo <= this.#positions[stream], `${stream} ${upTo} was never written (${this.#positions[stream]})`)
-    // Completions may come out of order; a later one covers the earlier.
+    // Sync completions may arrive out of order, and a later position covers all earlier ones.
     this.#durable[stream] = Math.max(this.#durable[stream], upTo)
     this.#waiting[stream].release(this.#durable[stream])
   }
 
-  /** An answer to a question of ours, or a request that a part serves. */
-  receive(from: EndpointId, body: Body): void {
-    if (this.#calls?.receive(from, body) === true) return
-    if (typeof body.id === 'string' && this.#received.repeats(from, body.id)) {
+  /** Dispatches a message: a reply to its pending call, a request to its handler. */
+  receive(from: EndpointId, body: MessageBody): void {
+    if (this.#rpc?.receive(from, body) === true) return
+    if (typeof body.id === 'string' && this.#duplicates.isDuplicate(from, body.id)) {
       this.drop('repeated')
       return
     }
-    const serve = this.#servers.get(body.type)
+    const serve = this.#handlers.get(body.type)
     if (serve === undefined) {
       this.drop('unknown-type')
       return
     }
-    serve(from, body, this.#answerTo(from, body.id))
+    serve(from, body, this.#responderFor(from, body.id))
   }
 
-  finish(): Output {
+  takeOutput(): Output {
     const output = this.#output
     this.#output = emptyOutput()
     output.deadlineUs = this.#timers.deadlineUs
     return output
   }
 
-  written(stream: Stream): { readonly last: number; readonly durable: number } {
+  positionsOf(stream: Stream): { readonly last: number; readonly durable: number } {
     return { last: this.#positions[stream], durable: this.#durable[stream] }
   }
 
-  // -- House
+  // -- NodeContext
 
-  ask(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void): void {
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     assert(to !== this.id, 'a node asks others')
-    assert(this.#calls !== null, 'a node starts before it asks')
-    this.#calls.ask(to, body, patienceUs, done)
+    assert(this.#rpc !== null, 'a node starts before it asks')
+    this.#rpc.call(to, body, timeoutUs, done)
   }
 
-  serve(type: string, serve: Server): void {
-    assert(!this.#servers.has(type), `one server for ${type}`)
-    this.#servers.set(type, serve)
+  serve(type: string, serve: RequestHandler): void {
+    assert(!this.#handlers.has(type), `one server for ${type}`)
+    this.#handlers.set(type, serve)
   }
 
-  tell(to: EndpointId, body: Message): void {
+  send(to: EndpointId, body: Message): void {
     assert(to !== this.id, 'a node does not write to itself')
     this.#output.send.push({ to, message: body })
   }
@@ -181,23 +189,23 @@ export class Kernel implements House {
     return this.#timers.after(delayUs, run)
   }
 
-  store(record: StoredRecord): number {
-    const position = this.storeAgain(record)
-    this.recent.add(position, record)
+  store(record: DynamoRecord): number {
+    const position = this.rewrite(record)
+    this.recentRecords.add(position, record)
     return position
   }
 
-  /** What was stored before: no news for whoever reads the newest records. */
-  storeAgain(record: StoredRecord): number {
+  /** Appends a record without listing it among the recent records, as compaction needs. */
+  rewrite(record: DynamoRecord): number {
     const stream = streamOf(record)
-    const bytes = encodeRecord(record)
+    const bytes = encodeDynamoRecord(record)
     this.#output.store.push({ stream, bytes })
     const position = ++this.#positions[stream]
-    this.needed[stream].add(position, record, bytes.length)
+    this.liveRecords[stream].add(position, record, bytes.length)
     return position
   }
 
-  /** Nothing up to here is needed any more, and what replaces it is durable. */
+  /** Drops the stream's records up to `upTo`. All live data among them must have been durably rewritten. */
   compact(stream: Stream, upTo: number): void {
     this.#output.compact.push({ stream, upTo })
   }
@@ -213,7 +221,7 @@ export class Kernel implements House {
   }
 
   count(name: string, by = 1): void {
-    assert(this.counters.size < MOST_COUNTERS || this.counters.has(name), 'counters have few names')
+    assert(this.counters.size < MAX_COUNTERS || this.counters.has(name), 'counters have few names')
     this.counters.set(name, (this.counters.get(name) ?? 0) + by)
   }
 
@@ -221,15 +229,15 @@ export class Kernel implements House {
     this.dropped.set(reason, (this.dropped.get(reason) ?? 0) + 1)
   }
 
-  // -- inside
+  // -- internals
 
-  get #all(): Residents {
-    assert(this.#residents !== null, 'parts are asked once all of them exist')
-    return this.#residents
+  get #attached(): Components {
+    assert(this.#components !== null, 'parts are asked once all of them exist')
+    return this.#components
   }
 
-  /** Without an id it wanted no answer, and gets none. */
-  #answerTo(from: EndpointId, id: unknown): Answer {
+  /** Returns the reply function for a request. A message without an id is one-way, and its reply is discarded. */
+  #responderFor(from: EndpointId, id: unknown): Respond {
     let answered = false
     return (body, after = null, stream = 'log') => {
       assert(!answered, 'a request is answered once')
@@ -242,7 +250,7 @@ export class Kernel implements House {
   }
 }
 
-/** What waits for the disk, in the order in which it was asked for. */
+/** Callbacks that wait for a stream position to become durable, in the order of registration. */
 class DurableQueue {
   #waiting: { readonly position: number; readonly run: () => void }[] = []
 
@@ -255,15 +263,15 @@ class DurableQueue {
     if (waiting.length === 0) return
     this.#waiting = []
     const due: (() => void)[] = []
-    for (const one of waiting) {
-      if (one.position <= durable) due.push(one.run)
-      else this.#waiting.push(one)
+    for (const waiter of waiting) {
+      if (waiter.position <= durable) due.push(waiter.run)
+      else this.#waiting.push(waiter)
     }
     for (const run of due) run()
   }
 }
 
-function knownBug(name: string): Bug {
+function parseBug(name: string): DynamoBug {
   if (name === 'none') return 'none'
   const found = bugs.find((bug) => bug.name === name)
   if (found === undefined) throw new RangeError(`dynamo has no bug ${name}`)

@@ -1,134 +1,133 @@
 /**
- * A node leaves by itself: it records that, hands over what it keeps, and is done when nobody needs it any more. It goes on with that
- * whether or not somebody still waits for the answer, and after a restart too.
+ * Handles a node's own graceful leave (decommission): it records the leave, hands off its data, and finishes when no member needs it. The
+ * leave continues without a waiting client, and after a restart.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber, isNode } from '../../machine/ids.ts'
+import { compareIds, isNode } from '../../machine/ids.ts'
 import { reached } from '../../machine/situations.ts'
-import type { Departure } from '../mode.ts'
+import type { LeaveProgress } from '../mode.ts'
 import type { Gossip } from './gossip.ts'
-import type { Answer, House } from './house.ts'
-import { joinedAt } from './map-history.ts'
-import type { NodeMap } from './membership.ts'
-import { refuse, refuseGone } from './refusal.ts'
+import type { NodeContext, Respond } from './house.ts'
+import { lastJoinTimeOf } from './map-history.ts'
+import type { MembershipMap } from './membership.ts'
+import { refuseChange, refuseNonMember } from './refusal.ts'
 import { lastToLeave } from './ring/history.ts'
 import { situations } from './situations.ts'
 
-/** How often a leaver looks whether it has handed everything over. */
-const LOOK_US = 50_000
-/** Clients that wait for one leave; more are not answered. */
-const MOST_WAITING = 64
-const GOODBYE_US = 100_000
-const GOODBYE_PATIENCE_US = 500_000
-/** Who still waits for something from here after so long can get it elsewhere. */
-const LONGEST_GOODBYE_US = 15_000_000
+/** Interval at which a leaving node checks whether its handoff is complete. */
+const POLL_US = 50_000
+/** Maximum number of client requests that wait for one leave. Further ones are dropped. */
+const MAX_WAITING = 64
+const GOODBYE_INTERVAL_US = 100_000
+const GOODBYE_TIMEOUT_US = 500_000
+/** After this time the node leaves even if members still want data from it, since they can fetch it elsewhere. */
+const MAX_GOODBYE_US = 15_000_000
 
-export class Leaves {
-  readonly #house: House
-  readonly #map: NodeMap
+export class LeaveHandler {
+  readonly #ctx: NodeContext
+  readonly #map: MembershipMap
   readonly #gossip: Gossip
-  #waiting: Answer[] = []
-  /** `leaving`: it still looks whether it is done. `gone`: it is, and was told so. */
+  #waiting: Respond[] = []
+  /** `leaving`: the handoff is in progress. `gone`: the handoff is complete and the members have acknowledged the leave. */
   #state: 'none' | 'leaving' | 'gone' = 'none'
-  /** Whoever answers knows of its own leave, and needs it no more. */
-  #isTold = true
-  /** Members that have not said so. */
-  #untold: readonly EndpointId[] = []
+  /** Whether all reachable members know of the leave and need nothing more from this node. */
+  #isAcknowledged = true
+  /** The members that have not acknowledged the leave yet. */
+  #unacknowledged: readonly EndpointId[] = []
 
-  constructor(house: House, map: NodeMap, gossip: Gossip) {
-    this.#house = house
+  constructor(ctx: NodeContext, map: MembershipMap, gossip: Gossip) {
+    this.#ctx = ctx
     this.#map = map
     this.#gossip = gossip
     map.onBegin(() => {
       if (this.#hasLeft) reached(situations.leaveResumed)
-      this.#follow()
+      this.#updateState()
     })
-    map.onChange(() => this.#follow())
+    map.onChange(() => this.#updateState())
   }
 
-  /** Null for a member, and for a node that never was one. */
-  get departure(): Departure | null {
+  /** The progress of the leave, or null if this node is a member or never was one. */
+  get departure(): LeaveProgress | null {
     if (this.#state === 'none') return null
     const done = this.#state === 'gone'
-    return { done, waitsFor: done ? [] : [...new Set([...this.#house.transfers.waitsFor, ...this.#untold])].sort(byNumber) }
+    return { done, waitsFor: done ? [] : [...new Set([...this.#ctx.transfers.waitsFor, ...this.#unacknowledged])].sort(compareIds) }
   }
 
-  /** `joined`: when the node joined that is to leave, as who asks knows it; null: whenever that was. */
-  leave(from: EndpointId, joined: number | null, answer: Answer): void {
-    const { id } = this.#house
+  /** `joinTime` is the Lamport time of the join that the caller wants to end, or null for any. A node that has rejoined since refuses. */
+  leave(from: EndpointId, joinTime: number | null, reply: Respond): void {
+    const { id } = this.#ctx
     const { members } = this.#map.ring
     if (!members.includes(id)) {
-      if (isNode(from)) this.#tellOther(answer)
-      else if (this.#state === 'leaving') this.#wait(answer)
-      else refuseGone(answer, id, this.#map)
+      if (isNode(from)) this.#replyWithProgress(reply)
+      else if (this.#state === 'leaving') this.#addWaiter(reply)
+      else refuseNonMember(reply, id, this.#map)
       return
     }
-    if (joined !== null && joinedAt(this.#map.history, id) > joined) {
-      this.#refuseBack(answer)
+    if (joinTime !== null && lastJoinTimeOf(this.#map.history, id) > joinTime) {
+      this.#refuseRejoined(reply)
       return
     }
     if (members.length === 1) {
-      refuse(answer, `${id} is the last node of the ring`)
+      refuseChange(reply, `${id} is the last node of the ring`)
       return
     }
-    if (this.#map.change('leave', id) === null) {
-      refuse(answer, 'the map is full')
+    if (this.#map.recordChange('leave', id) === null) {
+      refuseChange(reply, 'the map is full')
       return
     }
     reached(situations.leaveRecorded)
-    this.#gossip.spread()
-    if (isNode(from)) this.#tellOther(answer)
-    else this.#wait(answer)
+    this.#gossip.gossipNow()
+    if (isNode(from)) this.#replyWithProgress(reply)
+    else this.#addWaiter(reply)
   }
 
-  /** It belonged to the ring, and does not now. */
   get #hasLeft(): boolean {
-    const { id } = this.#house
+    const { id } = this.#ctx
     return this.#map.history.some(({ node }) => node === id) && !this.#map.ring.members.includes(id)
   }
 
-  get #isEmpty(): boolean {
-    return this.#isTold && this.#house.transfers.outgoing === 0 && this.#house.hints.count() === 0
+  get #isDrained(): boolean {
+    return this.#isAcknowledged && this.#ctx.transfers.outgoing === 0 && this.#ctx.hints.count() === 0
   }
 
-  /** By its own word, by what it hears, or by what its disk says: once it is out it begins to hand over, and once it is back it stops. */
-  #follow(): void {
-    if (lastToLeave(this.#map.history) === this.#house.id) this.#house.after(0, () => this.#stay())
+  /** Starts the handoff when the history says that this node has left, and stops it when the node rejoins. */
+  #updateState(): void {
+    if (lastToLeave(this.#map.history) === this.#ctx.id) this.#ctx.after(0, () => this.#rejoinIfLast())
     if (this.#hasLeft === (this.#state !== 'none')) return
     if (!this.#hasLeft) {
       this.#end('none')
       return
     }
     this.#state = 'leaving'
-    this.#isTold = false
-    this.#house.after(0, () => this.#sayGoodbye(this.#house.nowUs + LONGEST_GOODBYE_US))
-    this.#look()
+    this.#isAcknowledged = false
+    this.#ctx.after(0, () => this.#announceLeave(this.#ctx.nowUs + MAX_GOODBYE_US))
+    this.#pollUntilDrained()
   }
 
-  /** Others left at the same time, and what all of them kept has to be somewhere. */
-  #stay(): void {
-    const { id } = this.#house
+  /** If all members left concurrently, the last one rejoins, so that the data has somewhere to go. */
+  #rejoinIfLast(): void {
+    const { id } = this.#ctx
     if (lastToLeave(this.#map.history) !== id) return
-    for (const answer of this.#waiting.splice(0)) refuse(answer, `${id} is the last node of the ring`)
-    if (this.#map.change('join', id) !== null) this.#gossip.spread()
+    for (const reply of this.#waiting.splice(0)) refuseChange(reply, `${id} is the last node of the ring`)
+    if (this.#map.recordChange('join', id) !== null) this.#gossip.gossipNow()
   }
 
-  /** Another node asks for somebody: it is answered at once, and asks again. */
-  #tellOther(answer: Answer): void {
-    answer({ type: 'leaving', left: this.#state === 'gone', history: this.#map.history }, this.#map.position)
+  /** Replies at once to a node that relays a client's leave request. That node polls for completion. */
+  #replyWithProgress(reply: Respond): void {
+    reply({ type: 'leaving', left: this.#state === 'gone', history: this.#map.history }, this.#map.position)
   }
 
-  #wait(answer: Answer): void {
-    if (this.#waiting.length < MOST_WAITING) this.#waiting.push(answer)
-    else this.#house.drop('too-many-wait-for-leave')
+  #addWaiter(reply: Respond): void {
+    if (this.#waiting.length < MAX_WAITING) this.#waiting.push(reply)
+    else this.#ctx.drop('too-many-wait-for-leave')
   }
 
-  #look(): void {
-    this.#house.after(LOOK_US, () => {
+  #pollUntilDrained(): void {
+    this.#ctx.after(POLL_US, () => {
       if (this.#state !== 'leaving') return
-      if (this.#isEmpty) this.#end('gone')
-      else this.#look()
+      if (this.#isDrained) this.#end('gone')
+      else this.#pollUntilDrained()
     })
   }
 
@@ -136,36 +135,36 @@ export class Leaves {
     this.#state = state
     const waiting = this.#waiting
     this.#waiting = []
-    for (const answer of waiting) {
-      if (state === 'gone') answer({ type: 'changed', node: this.#house.id, history: this.#map.history }, this.#map.position)
-      else this.#refuseBack(answer)
+    for (const reply of waiting) {
+      if (state === 'gone') reply({ type: 'changed', node: this.#ctx.id, history: this.#map.history }, this.#map.position)
+      else this.#refuseRejoined(reply)
     }
   }
 
-  #refuseBack(answer: Answer): void {
-    refuse(answer, `${this.#house.id} joined again meanwhile`, true)
+  #refuseRejoined(reply: Respond): void {
+    refuseChange(reply, `${this.#ctx.id} joined again meanwhile`, true)
   }
 
-  /** Until every member that answers knows, and none of them waits for something from here. */
-  #sayGoodbye(untilUs: number): void {
-    const house = this.#house
-    const { peers } = house.membership
+  /** Announces the leave repeatedly, until all reachable members know of it and none still needs data from this node. */
+  #announceLeave(untilUs: number): void {
+    const ctx = this.#ctx
+    const { peers } = ctx.membership
     if (this.#state !== 'leaving') return
-    const up = peers.filter((peer) => house.detector.isUp(peer))
-    const [known, waiting] = [new Set<EndpointId>(), new Set<EndpointId>()]
-    let open = up.length
-    const ended = (): void => {
-      this.#isTold = peers.length === 0 || (known.size > 0 && (waiting.size === 0 || house.nowUs > untilUs))
-      this.#untold = this.#isTold ? [] : known.size === 0 ? peers : [...waiting]
-      if (!this.#isTold) house.after(GOODBYE_US, () => this.#sayGoodbye(untilUs))
+    const up = peers.filter((peer) => ctx.detector.isUp(peer))
+    const [informed, waiting] = [new Set<EndpointId>(), new Set<EndpointId>()]
+    let outstanding = up.length
+    const onRoundDone = (): void => {
+      this.#isAcknowledged = peers.length === 0 || (informed.size > 0 && (waiting.size === 0 || ctx.nowUs > untilUs))
+      this.#unacknowledged = this.#isAcknowledged ? [] : informed.size === 0 ? peers : [...waiting]
+      if (!this.#isAcknowledged) ctx.after(GOODBYE_INTERVAL_US, () => this.#announceLeave(untilUs))
     }
-    if (open === 0) ended()
+    if (outstanding === 0) onRoundDone()
     for (const peer of up) {
-      house.ask(peer, { type: 'goodbye' }, GOODBYE_PATIENCE_US, (said) => {
-        if (said?.known === true) known.add(peer)
-        if (said?.known === false) this.#gossip.with(peer)
-        if (said !== null && (said.known !== true || said.waits === true)) waiting.add(peer)
-        if (--open === 0) ended()
+      ctx.call(peer, { type: 'goodbye' }, GOODBYE_TIMEOUT_US, (response) => {
+        if (response?.known === true) informed.add(peer)
+        if (response?.known === false) this.#gossip.exchangeWith(peer)
+        if (response !== null && (response.known !== true || response.waits === true)) waiting.add(peer)
+        if (--outstanding === 0) onRoundDone()
       })
     }
   }

@@ -1,114 +1,117 @@
-/** What must be so once the cluster is quiet, asked of every replica itself: all copies equal (C4), each key on its homes and nowhere else (C5). */
+/** Checks on a running cluster once it is quiescent: all replicas of a key are equal, and each key is stored on exactly its replicas. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { some } from '../../machine/ids.ts'
-import type { ClusterPort, LiveCheckSpec, NodeView, Settings } from '../mode.ts'
-import { ringSeenBy, type Seen, seenOf } from './cluster-view.ts'
-import { askDigests, askHealed, askRoots, type Repair, type Root } from './questions.ts'
+import { abbreviateIds } from '../../machine/ids.ts'
+import type { ClusterInspector, LiveCheckSpec, NodeView, Settings } from '../mode.ts'
+import { liveStatusesOf, type ReportedStatus, ringSeenBy } from './cluster-view.ts'
+import { fetchDigests, fetchMerkleRoots, fetchRepairs, type PartitionRoot, type RepairReport } from './questions.ts'
 import {
-  type Copies,
-  convergesWithinUs,
-  keysOf,
-  misplacedCopies,
-  quietForUs,
-  type Roots,
-  underWay,
-  unequalCopies,
-  unequalTrees,
+  allKeysOf,
+  convergenceBoundUs,
+  type DigestsByNode,
+  describePendingWork,
+  findMisplacedCopies,
+  findUnequalCopies,
+  findUnequalTrees,
+  quietPeriodUs,
+  type RootsByNode,
 } from './rest.ts'
-import type { WholeRing } from './ring/build.ts'
-import { readOptions } from './settings.ts'
-import { plural, shown } from './text.ts'
-import { shortMap } from './view.ts'
+import type { PartitionedRing } from './ring/build.ts'
+import { parseDynamoOptions } from './settings.ts'
+import { plural, sanitizeForDisplay } from './text.ts'
+import { shortDigest } from './view.ts'
 
-type Look = Awaited<ReturnType<LiveCheckSpec['look']>>
+type CheckResult = Awaited<ReturnType<LiveCheckSpec['evaluate']>>
 
-export const liveChecks: readonly LiveCheckSpec[] = [
+export const dynamoLiveChecks: readonly LiveCheckSpec[] = [
   {
     name: 'converged',
     help: 'every replica of every key is equal, no hint waits, all go by one map, nothing is on its way, and repairs have stopped',
-    withinMs: (settings, nodes) => comesWithinMs(settings, nodes) + quietForMs(settings),
-    look: (port) => lookAt(port, converged),
+    withinMs: (settings, nodes) => convergenceBoundMs(settings, nodes) + quietPeriodMs(settings),
+    evaluate: (port) => runCheck(port, checkConverged),
   },
   {
     name: 'placement',
     help: 'each key is kept by exactly its N homes',
-    withinMs: comesWithinMs,
-    look: (port) => lookAt(port, placed),
+    withinMs: convergenceBoundMs,
+    evaluate: (port) => runCheck(port, checkPlacement),
   },
 ]
 
-function comesWithinMs(settings: Settings, nodes: number): number {
-  return convergesWithinUs(readOptions(settings), nodes) / 1_000
+function convergenceBoundMs(settings: Settings, nodes: number): number {
+  return convergenceBoundUs(parseDynamoOptions(settings), nodes) / 1_000
 }
 
-function quietForMs(settings: Settings): number {
-  return quietForUs(readOptions(settings)) / 1_000
+function quietPeriodMs(settings: Settings): number {
+  return quietPeriodUs(parseDynamoOptions(settings)) / 1_000
 }
 
-/** What every live member keeps, under one map. */
-interface Cluster {
-  readonly port: ClusterPort
-  readonly ring: WholeRing
+/** The key digests and Merkle roots of all live members, which agree on one ring. */
+interface ClusterSnapshot {
+  readonly port: ClusterInspector
+  readonly ring: PartitionedRing
   readonly members: readonly EndpointId[]
-  readonly copies: Copies
-  readonly roots: Roots
+  readonly copies: DigestsByNode
+  readonly roots: RootsByNode
 }
 
-/** First what is cheap to ask, then every copy. */
-async function lookAt(port: ClusterPort, judge: (cluster: Cluster) => Look | Promise<Look>): Promise<Look> {
+/** Checks the cheap statuses first, and only then fetches every key's digest. */
+async function runCheck(
+  port: ClusterInspector,
+  check: (cluster: ClusterSnapshot) => CheckResult | Promise<CheckResult>,
+): Promise<CheckResult> {
   const nodes = await port.refresh()
-  const seen = seenOf(nodes)
-  const unrest = restless(nodes, seen)
-  if (unrest !== null) return no(unrest)
-  const [first] = seen
-  if (first === undefined) return no('no node answers')
+  const reports = liveStatusesOf(nodes)
+  const pending = findPendingWork(nodes, reports)
+  if (pending !== null) return failure(pending)
+  const [first] = reports
+  if (first === undefined) return failure('no node answers')
   const ring = ringSeenBy(first.status, port.settings)
   const answers = await Promise.all(
-    seen.map(async ({ id }) => ({ id, entries: await askDigests(port, id), roots: await askRoots(port, id) })),
+    reports.map(async ({ id }) => ({ id, entries: await fetchDigests(port, id), roots: await fetchMerkleRoots(port, id) })),
   )
   const copies = new Map<EndpointId, ReadonlyMap<string, string>>()
-  const roots = new Map<EndpointId, readonly Root[]>()
+  const roots = new Map<EndpointId, readonly PartitionRoot[]>()
   for (const { id, entries, roots: found } of answers) {
-    if (entries === null || found === null) return no(`${id} does not say what it keeps`)
+    if (entries === null || found === null) return failure(`${id} does not say what it keeps`)
     copies.set(id, new Map(entries.map(([, key, digest]) => [key, digest])))
     roots.set(id, found.roots)
   }
-  return judge({ port, ring, members: seen.map(({ id }) => id), copies, roots })
+  return check({ port, ring, members: reports.map(({ id }) => id), copies, roots })
 }
 
-function no(why: string): Look {
+function failure(why: string): CheckResult {
   return { holds: false, why }
 }
 
-/** What the nodes say of themselves that must end first; null when all is quiet. */
-function restless(nodes: readonly NodeView[], seen: readonly Seen[]): string | null {
-  const silent = nodes.filter(({ id }) => !seen.some((one) => one.id === id)).map(({ id }) => id)
-  if (silent.length > 0) return `${some(silent)} cannot be asked`
-  const maps = new Map(seen.map(({ id, status }) => [status.mapDigest, id]))
-  if (maps.size > 1) return `maps differ: ${[...maps].map(([digest, id]) => `${id} has ${shortMap(digest)}`).join(', ')}`
-  for (const { id, status } of seen) {
-    const work = underWay(id, status)
+/** Describes what keeps the cluster from being quiescent, or returns null. */
+function findPendingWork(nodes: readonly NodeView[], reports: readonly ReportedStatus[]): string | null {
+  const unreachable = nodes.filter(({ id }) => !reports.some((report) => report.id === id)).map(({ id }) => id)
+  if (unreachable.length > 0) return `${abbreviateIds(unreachable)} cannot be asked`
+  const maps = new Map(reports.map(({ id, status }) => [status.mapDigest, id]))
+  if (maps.size > 1) return `maps differ: ${[...maps].map(([digest, id]) => `${id} has ${shortDigest(digest)}`).join(', ')}`
+  for (const { id, status } of reports) {
+    const work = describePendingWork(id, status)
     if (work !== null) return work
   }
   return null
 }
 
-async function converged({ port, ring, members, copies, roots }: Cluster): Promise<Look> {
-  const bad = unequalCopies(ring, copies, show) ?? unequalTrees(ring, roots)
-  if (bad !== null) return no(bad)
-  const repair = await stillRepairing(port, members)
-  if (repair !== null) return { ...no(repair), equalNow: true }
-  return { holds: true, why: `${plural(keysOf(copies).size, 'key')}: all replicas on ${plural(members.length, 'node')} are equal` }
+async function checkConverged({ port, ring, members, copies, roots }: ClusterSnapshot): Promise<CheckResult> {
+  const problem = findUnequalCopies(ring, copies, formatKey) ?? findUnequalTrees(ring, roots)
+  if (problem !== null) return failure(problem)
+  const repair = await findRecentRepair(port, members)
+  if (repair !== null) return { ...failure(repair), equalNow: true }
+  return { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}: all replicas on ${plural(members.length, 'node')} are equal` }
 }
 
 /**
- * The newest repair that is too young for quiet; null: none. Only what changed a copy is one, so reads of equal copies, and the probe's of
- * keys that nobody writes, disturb nobody's rest.
+ * Describes the newest repair within the quiet period, or returns null. Only an update that changed a copy is a repair, so reads of equal
+ * copies and health probes do not count.
  */
-async function stillRepairing(port: ClusterPort, members: readonly EndpointId[]): Promise<string | null> {
-  const quietMs = quietForMs(port.settings)
-  const answers = await Promise.all(members.map(async (id) => ({ id, healed: await askHealed(port, id, null) })))
-  let newest: (Repair & { readonly id: EndpointId }) | null = null
+async function findRecentRepair(port: ClusterInspector, members: readonly EndpointId[]): Promise<string | null> {
+  const quietMs = quietPeriodMs(port.settings)
+  const answers = await Promise.all(members.map(async (id) => ({ id, healed: await fetchRepairs(port, id, null) })))
+  let newest: (RepairReport & { readonly id: EndpointId }) | null = null
   for (const { id, healed } of answers) {
     if (healed === null) return `${id} does not say what it repaired`
     const last = healed.at(-1)
@@ -116,13 +119,15 @@ async function stillRepairing(port: ClusterPort, members: readonly EndpointId[])
   }
   if (newest === null) return null
   const [ago, wanted] = [newest.agoMs, quietMs].map((ms) => (ms / 1_000).toFixed(1))
-  return `${newest.cause} repaired ${show(newest.key)} on ${newest.id} ${ago} s ago: not quiet for ${wanted} s`
+  return `${newest.cause} repaired ${formatKey(newest.key)} on ${newest.id} ${ago} s ago: not quiet for ${wanted} s`
 }
 
-function placed({ ring, copies }: Cluster): Look {
-  const bad = misplacedCopies(ring, copies, show)
-  return bad === null ? { holds: true, why: `${plural(keysOf(copies).size, 'key')}, each on its homes and nowhere else` } : no(bad)
+function checkPlacement({ ring, copies }: ClusterSnapshot): CheckResult {
+  const problem = findMisplacedCopies(ring, copies, formatKey)
+  return problem === null
+    ? { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}, each on its homes and nowhere else` }
+    : failure(problem)
 }
 
-/** Keys are other people's bytes. */
-const show = (key: string): string => shown(key, 40)
+/** Keys are untrusted text, so they are sanitised for display. */
+const formatKey = (key: string): string => sanitizeForDisplay(key, 40)

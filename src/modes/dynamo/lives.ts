@@ -1,41 +1,40 @@
 /**
- * Which life of a node a write is for. A datagram may come twice, the second time after the node's restart: that node has forgotten
- * what it refused, and would do it after all. So a write names the life it is sent to; any other life turns it away, and says which
- * it is.
+ * Fences writes by node incarnation. A duplicate datagram may arrive after the node has restarted and forgotten that it refused the write.
+ * So each write names its target's incarnation, and any other incarnation rejects it and reports its own number.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { readCount } from '../shape.ts'
-import type { Body } from './house.ts'
+import type { MessageBody } from './house.ts'
 
-type Ask = (to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void) => void
+type CallFunction = (to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void) => void
 
-/** A node that begins another life each time it is asked is as good as silent. */
-const MOST_TRIES = 3
+/** A node that has restarted again before each attempt is treated as unresponsive. */
+const MAX_TRIES = 3
 
-export class Lives {
-  readonly #ask: Ask
-  readonly #known = new Map<EndpointId, number>()
+export class IncarnationFencing {
+  readonly #send: CallFunction
+  readonly #incarnations = new Map<EndpointId, number>()
 
-  constructor(ask: Ask) {
-    this.#ask = ask
+  constructor(send: CallFunction) {
+    this.#send = send
   }
 
-  /** As `ask`. The first write to a node may take one more round. */
-  ask(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void): void {
-    if (body.type === 'put') this.#try(to, body, patienceUs, done, MOST_TRIES)
-    else this.#ask(to, body, patienceUs, done)
+  /** Sends a request, fenced if it is a put. The first put to a node takes an extra round trip to learn its incarnation. */
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+    if (body.type === 'put') this.#attempt(to, body, timeoutUs, done, MAX_TRIES)
+    else this.#send(to, body, timeoutUs, done)
   }
 
-  #try(to: EndpointId, body: Body, patienceUs: number, done: (answer: Body | null) => void, left: number): void {
-    const life = this.#known.get(to) ?? 0
-    this.#ask(to, { ...body, life }, patienceUs, (answer) => {
-      if (answer?.type !== 'other-life') {
-        done(answer)
+  #attempt(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void, triesLeft: number): void {
+    const incarnation = this.#incarnations.get(to) ?? 0
+    this.#send(to, { ...body, life: incarnation }, timeoutUs, (reply) => {
+      if (reply?.type !== 'other-life') {
+        done(reply)
         return
       }
-      this.#known.set(to, readCount(answer.life) ?? 0)
-      if (left === 1) done(null)
-      else this.#try(to, body, patienceUs, done, left - 1)
+      this.#incarnations.set(to, readCount(reply.life) ?? 0)
+      if (triesLeft === 1) done(null)
+      else this.#attempt(to, body, timeoutUs, done, triesLeft - 1)
     })
   }
 }

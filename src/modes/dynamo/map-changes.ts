@@ -1,51 +1,51 @@
 /**
- * The requests that read or change the map: `map`, `join`, `leave`, `remove` (§4.8.1: explicit only). Who asks for a change says what it
- * was told of earlier ones: this node may not have heard of them yet.
+ * Handlers for the requests `map`, `join`, `leave` and `remove`. Membership changes only by explicit request (Dynamo §4.8.1). Each request
+ * carries the changes that the caller knows, which this node may not have learned yet.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { readCount } from '../shape.ts'
 import type { Gossip } from './gossip.ts'
-import type { Answer, Body, House } from './house.ts'
-import { Joins } from './joins.ts'
-import { Leaves } from './leaves.ts'
-import { readChanges } from './map-history.ts'
-import type { NodeMap } from './membership.ts'
-import { OthersLeaves } from './others-leaves.ts'
-import { refuse } from './refusal.ts'
+import type { MessageBody, NodeContext, Respond } from './house.ts'
+import { JoinHandler } from './joins.ts'
+import { LeaveHandler } from './leaves.ts'
+import { parseMembershipChanges } from './map-history.ts'
+import type { MembershipMap } from './membership.ts'
+import { RemoteLeaveHandler } from './others-leaves.ts'
+import { refuseChange } from './refusal.ts'
 
-export function serveChanges(house: House, map: NodeMap, gossip: Gossip): void {
-  const joins = new Joins(house, map, gossip)
-  const leaves = new Leaves(house, map, gossip)
-  const others = new OthersLeaves(house, map, gossip)
+export function serveMembershipRequests(ctx: NodeContext, map: MembershipMap, gossip: Gossip): void {
+  const joins = new JoinHandler(ctx, map, gossip)
+  const leaves = new LeaveHandler(ctx, map, gossip)
+  const remoteLeaves = new RemoteLeaveHandler(ctx, map, gossip)
   map.departureOf = () => leaves.departure
-  house.serve('map', (_from, _body, answer) => answer({ type: 'map', history: map.history }, map.position))
-  house.serve('join', (from, body, answer) => {
-    const known = learn(map, body)
-    joins.join(from, body.seed, known, answer)
+  ctx.serve('map', (_from, _body, reply) => reply({ type: 'map', history: map.history }, map.position))
+  ctx.serve('join', (from, body, reply) => {
+    const known = mergeKnownChanges(map, body)
+    joins.join(from, body.seed, known, reply)
   })
-  house.serve('leave', (from, body, answer) => {
-    learn(map, body)
-    const node = named(body, answer)
-    if (node === house.id) leaves.leave(from, readCount(body.joined) ?? null, answer)
-    else if (node !== null) others.leave(node, answer)
+  ctx.serve('leave', (from, body, reply) => {
+    mergeKnownChanges(map, body)
+    const node = targetNodeOf(body, reply)
+    if (node === ctx.id) leaves.leave(from, readCount(body.joined) ?? null, reply)
+    else if (node !== null) remoteLeaves.leave(node, reply)
   })
-  house.serve('remove', (_from, body, answer) => {
-    learn(map, body)
-    const node = named(body, answer)
-    if (node === house.id) refuse(answer, `${node} cannot remove itself: it can leave, or another can remove it`)
-    else if (node !== null) others.remove(node, answer)
+  ctx.serve('remove', (_from, body, reply) => {
+    mergeKnownChanges(map, body)
+    const node = targetNodeOf(body, reply)
+    if (node === ctx.id) refuseChange(reply, `${node} cannot remove itself: it can leave, or another can remove it`)
+    else if (node !== null) remoteLeaves.remove(node, reply)
   })
 }
 
-/** What the asker was told, which a newcomer without a map keeps for its join. */
-function learn(map: NodeMap, { known }: Body) {
-  const changes = readChanges(known) ?? []
-  if (changes.length > 0) map.learn(changes)
+/** Merges the changes that the caller knows and returns them, because a node without a map needs them for its join. */
+function mergeKnownChanges(map: MembershipMap, { known }: MessageBody) {
+  const changes = parseMembershipChanges(known) ?? []
+  if (changes.length > 0) map.merge(changes)
   return changes
 }
 
-function named({ node }: Body, answer: Answer): EndpointId | null {
+function targetNodeOf({ node }: MessageBody, reply: Respond): EndpointId | null {
   if (typeof node === 'string') return node
-  refuse(answer, 'which node is to leave?')
+  refuseChange(reply, 'which node is to leave?')
   return null
 }

@@ -1,50 +1,49 @@
-/** Histories of the membership as they travel and as they are reconciled (§4.8.1): sets of changes, joined by union. */
+/** Creating, parsing and merging membership histories (Dynamo §4.8.1). A history is a set of changes, and two histories merge by union. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import { inOrder } from './ring/history.ts'
-import type { Change } from './ring/ring.ts'
+import { sortChanges } from './ring/history.ts'
+import type { RingChange } from './ring/ring.ts'
 
-/** So many changes fit into one message; beyond them no node comes or goes any more. */
-export const MOST_CHANGES = 1_000
-/** Lamport times beyond this are nobody's. */
-const LAST_TIME = 2 ** 40
+/** A history must fit into one message. Once it is full, no node can join or leave. */
+export const MAX_MEMBERSHIP_CHANGES = 1_000
+/** A larger Lamport time is rejected as malformed. */
+const MAX_LAMPORT_TIME = 2 ** 40
 
-/** The founders a node knows at first: its own group of them. Nobody, for a node that was started to join. */
-export function foundersOf(
+/** Returns a node's initial history: the joins of its group of initial members, or nothing if it was started to join later. */
+export function initialHistoryOf(
   id: EndpointId,
   members: readonly EndpointId[],
   groups: readonly (readonly EndpointId[])[] | null,
-): readonly Change[] {
+): readonly RingChange[] {
   if (!members.includes(id)) return []
-  const known = groups === null ? members : (groups.find((group) => group.includes(id)) ?? [id])
-  return inOrder(known.map((node): Change => ({ kind: 'join', node, at: 0, by: node })))
+  const founders = groups === null ? members : (groups.find((group) => group.includes(id)) ?? [id])
+  return sortChanges(founders.map((node): RingChange => ({ kind: 'join', node, at: 0, by: node })))
 }
 
-export function union(a: readonly Change[], b: readonly Change[]): readonly Change[] {
-  return inOrder([...a, ...b])
+export function mergeHistories(a: readonly RingChange[], b: readonly RingChange[]): readonly RingChange[] {
+  return sortChanges([...a, ...b])
 }
 
-/** Later than all that is known (Lamport). */
-export function nextTime(history: readonly Change[]): number {
+export function nextLamportTime(history: readonly RingChange[]): number {
   return history.reduce((latest, { at }) => Math.max(latest, at), 0) + 1
 }
 
-/** When this node joined last (Lamport); -1: never. */
-export function joinedAt(history: readonly Change[], id: EndpointId): number {
+/** Returns the Lamport time of the node's last join, or -1 if it never joined. */
+export function lastJoinTimeOf(history: readonly RingChange[], id: EndpointId): number {
   return history.reduce((latest, { kind, node, at }) => (kind === 'join' && node === id ? Math.max(latest, at) : latest), -1)
 }
 
-/** From a message or a record; null if it is not a history. */
-export function readChanges(raw: unknown): readonly Change[] | null {
-  if (!Array.isArray(raw) || raw.length > MOST_CHANGES) return null
-  const changes: Change[] = []
-  for (const one of raw as readonly unknown[]) {
-    if (typeof one !== 'object' || one === null) return null
-    const { kind, node, at, by } = one as Readonly<Record<string, unknown>>
+/** Parses a history from a message or a log record. Returns null if it is malformed. */
+export function parseMembershipChanges(raw: unknown): readonly RingChange[] | null {
+  if (!Array.isArray(raw) || raw.length > MAX_MEMBERSHIP_CHANGES) return null
+  const changes: RingChange[] = []
+  for (const entry of raw as readonly unknown[]) {
+    if (typeof entry !== 'object' || entry === null) return null
+    const { kind, node, at, by } = entry as Readonly<Record<string, unknown>>
     if (kind !== 'join' && kind !== 'leave') return null
     if (typeof node !== 'string' || !isNode(node) || typeof by !== 'string' || !isNode(by)) return null
-    if (typeof at !== 'number' || !Number.isSafeInteger(at) || at < 0 || at > LAST_TIME) return null
+    if (typeof at !== 'number' || !Number.isSafeInteger(at) || at < 0 || at > MAX_LAMPORT_TIME) return null
     changes.push({ kind, node, at, by })
   }
-  return inOrder(changes)
+  return sortChanges(changes)
 }

@@ -1,209 +1,210 @@
 /**
- * This node's map (§4.8.1): a history that grows by explicit joins and leaves and by what others know, never because somebody is
- * silent. Each change is a record before anyone hears of it.
+ * A node's membership map (Dynamo §4.8.1): a history that grows by explicit joins and leaves and by gossip, never by failure detection.
+ * Each change is durable before any peer learns of it.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import type { Departure } from '../mode.ts'
+import type { LeaveProgress } from '../mode.ts'
 import { Gossip } from './gossip.ts'
-import type { House, MapListener, Membership, StoredRecord } from './house.ts'
-import { serveChanges } from './map-changes.ts'
-import { foundersOf, MOST_CHANGES, nextTime, readChanges, union } from './map-history.ts'
-import type { Thing } from './needed.ts'
-import type { Part } from './parts.ts'
-import { buildRing, type WholeRing } from './ring/build.ts'
-import { digestOf, isOneStep, membersOf, removedFrom } from './ring/history.ts'
-import type { Change } from './ring/ring.ts'
+import type { DynamoRecord, NodeContext, RingChangeListener, RingMembership } from './house.ts'
+import { serveMembershipRequests } from './map-changes.ts'
+import { initialHistoryOf, MAX_MEMBERSHIP_CHANGES, mergeHistories, nextLamportTime, parseMembershipChanges } from './map-history.ts'
+import type { RecordSubject } from './needed.ts'
+import type { NodeComponent } from './parts.ts'
+import { buildRing, type PartitionedRing } from './ring/build.ts'
+import { historyDigestOf, isDirectSuccessor, removedNodesOf, ringMembersOf } from './ring/history.ts'
+import type { RingChange } from './ring/ring.ts'
 import { situations } from './situations.ts'
 
-/** Keys have moved on long before so many changes follow. */
-const EARLIER_MAPS = 4
+/** Number of previous rings to consider. Transfers finish long before this many further changes. */
+const REMEMBERED_RINGS = 4
 
-export function createMembership(house: House, founders: readonly EndpointId[]): Membership & Part {
-  const map = new NodeMap(house, founders)
-  const gossip = new Gossip(house, map, founders)
-  map.compareWith = (peer) => gossip.with(peer)
-  serveChanges(house, map, gossip)
+export function createMembership(ctx: NodeContext, founders: readonly EndpointId[]): RingMembership & NodeComponent {
+  const map = new MembershipMap(ctx, founders)
+  const gossip = new Gossip(ctx, map, founders)
+  map.compareWith = (peer) => gossip.exchangeWith(peer)
+  serveMembershipRequests(ctx, map, gossip)
   return map
 }
 
-/** What gossip and the requests that change the map work on. */
-export class NodeMap implements Membership, Part {
-  readonly #house: House
-  readonly #listeners: MapListener[] = []
-  readonly #starts: (() => void)[] = []
-  #history: readonly Change[]
-  #ring: WholeRing | null = null
-  /** The last ones of this life. */
-  #earlier: readonly WholeRing[] = []
+/** The mutable membership state, shared by gossip and the join and leave handlers. */
+export class MembershipMap implements RingMembership, NodeComponent {
+  readonly #ctx: NodeContext
+  readonly #listeners: RingChangeListener[] = []
+  readonly #startCallbacks: (() => void)[] = []
+  #history: readonly RingChange[]
+  #ring: PartitionedRing | null = null
+  /** The last few rings that this incarnation has used. */
+  #recentRings: readonly PartitionedRing[] = []
   #digest: string | null = null
   #peers: readonly EndpointId[] | null = null
   #removed: ReadonlySet<EndpointId> | null = null
   #position = 0
-  #emptied = 0
-  /** Its own join is recorded, and no member knows of it yet. */
-  joining = false
+  #hintsClearedPosition = 0
+  /** Whether this node has recorded its join, but no member has acknowledged it yet. */
+  isJoining = false
   isShared = false
   compareWith: (peer: EndpointId) => void = () => {}
-  departureOf: () => Departure | null = () => null
+  departureOf: () => LeaveProgress | null = () => null
 
-  constructor(house: House, founders: readonly EndpointId[]) {
-    this.#house = house
-    this.#history = foundersOf(house.id, founders, house.options.founders)
+  constructor(ctx: NodeContext, founders: readonly EndpointId[]) {
+    this.#ctx = ctx
+    this.#history = initialHistoryOf(ctx.id, founders, ctx.options.founders)
   }
 
-  recover(record: StoredRecord): void {
+  recover(record: DynamoRecord): void {
     if (record.kind !== 'map') return
-    const history = readChanges(record.history)
-    if (history !== null) this.#become(history)
+    const history = parseMembershipChanges(record.history)
+    if (history !== null) this.#setHistory(history)
   }
 
-  again(thing: Thing): StoredRecord | undefined {
-    return thing.kind === 'map' ? this.#record : undefined
+  currentRecordOf(subject: RecordSubject): DynamoRecord | undefined {
+    return subject.kind === 'map' ? this.#record : undefined
   }
 
   begin(): void {
-    // A crash may have come between the map and the last of what it made this node forget.
-    if (this.isRemoved(this.#house.id)) this.#forgetAll()
-    for (const start of this.#starts) start()
+    // A crash may have interrupted the deletion of data that follows a forced removal.
+    if (this.isRemoved(this.#ctx.id)) this.#discardAllData()
+    for (const start of this.#startCallbacks) start()
   }
 
-  /** Runs when this life begins. */
+  /** Registers a callback that runs after recovery. */
   onBegin(start: () => void): void {
-    this.#starts.push(start)
+    this.#startCallbacks.push(start)
   }
 
-  get history(): readonly Change[] {
+  get history(): readonly RingChange[] {
     return this.#history
   }
 
-  /** Equal for equal histories. */
+  /** A hash of the history, equal for equal histories. */
   get digest(): string {
-    this.#digest ??= digestOf(this.#history)
+    this.#digest ??= historyDigestOf(this.#history)
     return this.#digest
   }
 
-  /** The log's position of the newest map: nobody hears of it before that is durable. */
   get position(): number {
     return this.#position
   }
 
-  get ring(): WholeRing {
+  get ring(): PartitionedRing {
     this.#ring ??= this.#ringOf(this.#history)
     return this.#ring
   }
 
   get peers(): readonly EndpointId[] {
-    this.#peers ??= this.ring.members.filter((node) => node !== this.#house.id)
+    this.#peers ??= this.ring.members.filter((node) => node !== this.#ctx.id)
     return this.#peers
   }
 
   get isMember(): boolean {
-    return !this.joining && this.ring.members.includes(this.#house.id)
+    return !this.isJoining && this.ring.members.includes(this.#ctx.id)
   }
 
-  get departure(): Departure | null {
+  get departure(): LeaveProgress | null {
     return this.departureOf()
   }
 
-  wasHome(key: string): boolean {
-    return this.#earlier.some((ring) => ring.homes(ring.partitionOf(key)).includes(this.#house.id))
+  wasReplicaOf(key: string): boolean {
+    return this.#recentRings.some((ring) => ring.replicasOf(ring.partitionOf(key)).includes(this.#ctx.id))
   }
 
-  ringsBefore(): readonly WholeRing[] {
-    const changes = this.#history.flatMap(({ at }, place) => (at > 0 ? [place] : []))
-    return changes.slice(-EARLIER_MAPS).map((place) => this.#ringOf(this.#history.slice(0, place)))
+  previousRings(): readonly PartitionedRing[] {
+    const changes = this.#history.flatMap(({ at }, index) => (at > 0 ? [index] : []))
+    return changes.slice(-REMEMBERED_RINGS).map((index) => this.#ringOf(this.#history.slice(0, index)))
   }
 
   isRemoved(node: EndpointId): boolean {
-    this.#removed ??= removedFrom(this.#history)
+    this.#removed ??= removedNodesOf(this.#history)
     return this.#removed.has(node)
   }
 
-  /** The position in the bulk stream before which a node that was removed may not come back. */
-  get emptied(): number {
-    return this.#emptied
+  /** The bulk stream position that must be durable before a removed node may rejoin. */
+  get hintsClearedPosition(): number {
+    return this.#hintsClearedPosition
   }
 
-  onChange(run: MapListener): void {
+  onChange(run: RingChangeListener): void {
     this.#listeners.push(run)
   }
 
-  compare(peer: EndpointId): void {
+  reconcileWith(peer: EndpointId): void {
     this.compareWith(peer)
   }
 
   persist(): number {
-    this.#position = this.#house.store(this.#record)
+    this.#position = this.#ctx.store(this.#record)
     return this.#position
   }
 
-  /** What another node knows. False: it is no map for this node, or more than anyone keeps; nothing changed. */
-  learn(changes: readonly Change[]): boolean {
-    // Who never joined has no map, until others say that it is a member (it was, and lost its disk).
-    if (this.#history.length === 0 && !membersOf(changes).includes(this.#house.id)) return false
-    return this.#adopt(union(this.#history, changes))
+  /**
+   * Merges a peer's history. Returns false and changes nothing if this node has no part in that ring, or if the history would be too long.
+   */
+  merge(changes: readonly RingChange[]): boolean {
+    // A node without a history accepts one only if it is a member in it, which happens after a disk loss.
+    if (this.#history.length === 0 && !ringMembersOf(changes).includes(this.#ctx.id)) return false
+    return this.#adopt(mergeHistories(this.#history, changes))
   }
 
-  /** Records a change of this node's own. Null: the history is full. */
-  change(kind: Change['kind'], node: EndpointId): number | null {
-    const change: Change = { kind, node, at: nextTime(this.#history), by: this.#house.id }
-    return this.#adopt(union(this.#history, [change])) ? this.#position : null
+  /** Records a change authored by this node. Returns its log position, or null if the history is full. */
+  recordChange(kind: RingChange['kind'], node: EndpointId): number | null {
+    const change: RingChange = { kind, node, at: nextLamportTime(this.#history), by: this.#ctx.id }
+    return this.#adopt(mergeHistories(this.#history, [change])) ? this.#position : null
   }
 
-  /** A newcomer takes over what its seed knows, and its own join, in one record. Null: the history is full. */
-  joinWith(known: readonly Change[]): number | null {
+  /** Stores the seed's history and this node's join in one record. Returns its log position, or null if the history is full. */
+  joinWith(known: readonly RingChange[]): number | null {
     const before = this.#history
-    const all = union(before, known)
-    if (all.length >= MOST_CHANGES) return null
-    this.#become(all)
-    this.joining = true
+    const all = mergeHistories(before, known)
+    if (all.length >= MAX_MEMBERSHIP_CHANGES) return null
+    this.#setHistory(all)
+    this.isJoining = true
     reached(situations.joinRecorded)
-    return this.change('join', this.#house.id)
+    return this.recordChange('join', this.#ctx.id)
   }
 
-  #adopt(history: readonly Change[]): boolean {
-    if (history.length > MOST_CHANGES) {
-      this.#house.drop('history-full')
+  #adopt(history: readonly RingChange[]): boolean {
+    if (history.length > MAX_MEMBERSHIP_CHANGES) {
+      this.#ctx.drop('history-full')
       return false
     }
     if (history.length === this.#history.length) return true
     const before = this.ring
-    const removals = this.#removals
-    const skipped = !isOneStep(this.#history, history) && this.#history.some(({ node }) => node === this.#house.id)
+    const removals = this.#removalCount
+    const skipped = !isDirectSuccessor(this.#history, history) && this.#history.some(({ node }) => node === this.#ctx.id)
     if (skipped) reached(situations.mapSkipped)
-    this.#become(history)
+    this.#setHistory(history)
     const now = this.ring
-    this.#earlier = this.#removals > removals ? [] : [...this.#earlier, before].slice(-EARLIER_MAPS)
-    // Recorded before the map is: whoever knows that it was removed has nothing left.
-    if (this.#removals > removals) this.#forgetAll()
+    this.#recentRings = this.#removalCount > removals ? [] : [...this.#recentRings, before].slice(-REMEMBERED_RINGS)
+    // Delete the data before persisting the map, so that a node that knows of its removal holds no data.
+    if (this.#removalCount > removals) this.#discardAllData()
     for (const run of this.#listeners) run(before, now, skipped)
     this.persist()
-    this.#house.count('map-changes')
-    this.#house.emit('map', { members: now.members, digest: now.digest })
+    this.#ctx.count('map-changes')
+    this.#ctx.emit('map', { members: now.members, digest: now.digest })
     return true
   }
 
-  get #record(): StoredRecord {
-    return { kind: 'map', history: this.#history, arriving: this.#house.transfers.record }
+  get #record(): DynamoRecord {
+    return { kind: 'map', history: this.#history, arriving: this.#ctx.transfers.record }
   }
 
-  /** How often others have removed this node. */
-  get #removals(): number {
-    const { id } = this.#house
+  /** Number of times that this node has been removed by force. */
+  get #removalCount(): number {
+    const { id } = this.#ctx
     return this.#history.filter(({ kind, node, by }) => kind === 'leave' && node === id && by !== id).length
   }
 
-  #forgetAll(): void {
-    const { copies, hints } = this.#house
-    const [kept, hinted] = [copies.size, hints.count()]
+  #discardAllData(): void {
+    const { copies, hints } = this.#ctx
+    const [copyCount, hintCount] = [copies.size, hints.count()]
     copies.clear()
-    this.#emptied = hints.clear()
-    if (kept + hinted > 0) this.#house.emit('removed', { copies: kept, hints: hinted })
+    this.#hintsClearedPosition = hints.clear()
+    if (copyCount + hintCount > 0) this.#ctx.emit('removed', { copies: copyCount, hints: hintCount })
   }
 
-  #become(history: readonly Change[]): void {
+  #setHistory(history: readonly RingChange[]): void {
     this.#history = history
     this.#ring = null
     this.#digest = null
@@ -211,7 +212,7 @@ export class NodeMap implements Membership, Part {
     this.#removed = null
   }
 
-  #ringOf(history: readonly Change[]): WholeRing {
-    return buildRing(history, this.#house.options, { distinct: this.#house.bug !== 'same-node-replicas' })
+  #ringOf(history: readonly RingChange[]): PartitionedRing {
+    return buildRing(history, this.#ctx.options, { distinct: this.#ctx.bug !== 'same-node-replicas' })
   }
 }

@@ -1,46 +1,49 @@
 /**
- * Two nodes' trees of one partition compared from the root down, level by level, descending only where they differ (§4.7). Who holds
- * neither tree can drive it as well as who holds one: ask both for the same paths, and tell.
+ * Compares two Merkle trees of one partition from the root down, descending only where hashes differ (Dynamo §4.7). The caller fetches the
+ * hashes, so it need not hold either tree.
  */
 import { childPath, isLeafPath } from './merkle-tree.ts'
 
-/** One tree's answer about an inner path: the hashes of its children, in their order. */
-export type Children = readonly string[]
+/** The hashes of an inner node's children, in order. */
+export type ChildHashes = readonly string[]
 
-export type Next =
-  /** Both sides' children of these inner paths are wanted, in this order. */
+export type ComparisonStep =
+  /** The caller must fetch the child hashes of these paths from both trees, in this order. */
   | { readonly ask: readonly string[] }
-  /** Nothing else differs: the leaves under which something does. None: the trees are equal. */
+  /** The comparison is finished, with these differing leaves. The list is empty if the trees are equal. */
   | { readonly differing: readonly string[] }
 
-/** A walk by breadth. Bounded by the tree: no path is asked about twice, and none deeper than a leaf. */
+/** A breadth-first comparison. It always terminates, because no path is requested twice or below a leaf. */
 export class MerkleComparison {
-  /** Inner paths that differ, not asked about yet. */
-  #open: readonly string[]
+  /** Inner paths that differ and have not been expanded yet. */
+  #pendingPaths: readonly string[]
   readonly #leaves: string[] = []
-  readonly #atOnce: number
+  readonly #batchSize: number
   #hashes = 1
 
-  /** `atOnce`: paths in one question, at most. */
-  constructor(myRoot: string, theirRoot: string, atOnce = 64) {
-    this.#atOnce = atOnce
-    this.#open = myRoot === theirRoot ? [] : ['']
+  /** `batchSize` is the maximum number of paths per request. */
+  constructor(myRoot: string, theirRoot: string, batchSize = 64) {
+    this.#batchSize = batchSize
+    this.#pendingPaths = myRoot === theirRoot ? [] : ['']
   }
 
-  /** Hashes of the other tree seen so far, its root among them: the price. */
+  /** The cost so far: the number of hashes received from the other tree, including its root. */
   get hashes(): number {
     return this.#hashes
   }
 
-  next(): Next {
-    return this.#open.length === 0 ? { differing: this.#leaves } : { ask: this.#open.slice(0, this.#atOnce) }
+  next(): ComparisonStep {
+    return this.#pendingPaths.length === 0 ? { differing: this.#leaves } : { ask: this.#pendingPaths.slice(0, this.#batchSize) }
   }
 
-  /** The answers to the last question. As many as both sides gave are taken, the rest is asked again; false if they are not of a tree like ours. */
-  take(mine: readonly Children[], theirs: readonly Children[]): boolean {
-    const answered = Math.min(mine.length, theirs.length, this.#atOnce, this.#open.length)
-    const paths = this.#open.slice(0, answered)
-    if (answered === 0 || paths.some((_, i) => !sameShape(mine[i], theirs[i]))) return false
+  /**
+   * Consumes the child hashes for the last step. Paths that either side left out are requested again. Returns false if the tree shapes
+   * differ.
+   */
+  addAnswers(mine: readonly ChildHashes[], theirs: readonly ChildHashes[]): boolean {
+    const answered = Math.min(mine.length, theirs.length, this.#batchSize, this.#pendingPaths.length)
+    const paths = this.#pendingPaths.slice(0, answered)
+    if (answered === 0 || paths.some((_, i) => !hasSameShape(mine[i], theirs[i]))) return false
     const below: string[] = []
     for (const [i, path] of paths.entries()) {
       for (const [child, hash] of (theirs[i] ?? []).entries()) {
@@ -51,11 +54,11 @@ export class MerkleComparison {
         else below.push(at)
       }
     }
-    this.#open = [...this.#open.slice(answered), ...below]
+    this.#pendingPaths = [...this.#pendingPaths.slice(answered), ...below]
     return true
   }
 }
 
-function sameShape(mine: Children | undefined, theirs: Children | undefined): boolean {
+function hasSameShape(mine: ChildHashes | undefined, theirs: ChildHashes | undefined): boolean {
   return Array.isArray(theirs) && theirs.length > 0 && theirs.length === mine?.length && theirs.every((hash) => typeof hash === 'string')
 }

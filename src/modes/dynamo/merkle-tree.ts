@@ -1,33 +1,33 @@
 /**
- * The hash tree of one partition (§4.7), kept up to date by every write. A leaf is the exclusive or of the hashes of what is under it:
- * setting a key costs the same however many there are, and the order of arrival leaves no trace. Inner hashes are made when asked for.
+ * The Merkle tree of one partition (Dynamo §4.7), updated incrementally. A leaf is the XOR of the hashes of its keys, so an update takes
+ * constant time and order does not matter. Inner hashes are computed lazily.
  */
 import { assert } from '../../machine/assert.ts'
 import type { MerkleTree } from './merkle.ts'
 
-/** 16 children of the root, 16 of each of those, 4 leaves below each: 1,024. Ten keys of 10,000 that differ then take some 200 hashes. */
+/** The fan-out per level, for 1,024 leaves. Finding 10 differing keys among 10,000 takes about 200 hashes. */
 const FAN_OUT: readonly number[] = [16, 16, 4]
 const LEAVES = 1_024
-/** Where each level begins in one array of all nodes, root first; the leaves are last. */
+/** The offset of each level in the flat array of tree nodes, from the root to the leaves. */
 const LEVEL_START: readonly number[] = [0, 1, 17, 273]
 const NODES = 273 + LEAVES
 const DEPTH = FAN_OUT.length
 const DIGITS = '0123456789abcdef'
 
-/** Of an empty part, and of an empty tree. */
-const NOTHING = '0000000000000000'
+/** The hash of an empty subtree. */
+const EMPTY_HASH = '0000000000000000'
 const NO_CHILDREN: readonly string[] = []
 
 interface Hashes {
   readonly high: Uint32Array
   readonly low: Uint32Array
-  /** Inner nodes whose hash has to be made again. */
+  /** Flags the inner nodes whose hash must be recomputed. */
   readonly stale: Uint8Array
 }
 
-export class HashTree implements MerkleTree {
+export class XorMerkleTree implements MerkleTree {
   readonly #leaves: (Map<string, string> | undefined)[] = []
-  /** Made with the first key: most partitions of a node are empty. */
+  /** Allocated with the first key, because most partitions on a node are empty. */
   #hashes: Hashes | null = null
   #size = 0
 
@@ -58,15 +58,15 @@ export class HashTree implements MerkleTree {
 
   set(key: string, digest: string | null): void {
     hashText(key, '')
-    const leaf = hashed.low % LEAVES
-    const under = this.#leaves[leaf]
-    const before = under?.get(key)
+    const leaf = hashResult.low % LEAVES
+    const entries = this.#leaves[leaf]
+    const before = entries?.get(key)
     if (before === (digest ?? undefined)) return
     if (before !== undefined) this.#toggle(leaf, key, before)
     if (digest !== null) this.#toggle(leaf, key, digest)
-    if (digest === null) under?.delete(key)
-    else if (under === undefined) this.#leaves[leaf] = new Map([[key, digest]])
-    else under.set(key, digest)
+    if (digest === null) entries?.delete(key)
+    else if (entries === undefined) this.#leaves[leaf] = new Map([[key, digest]])
+    else entries.set(key, digest)
     this.#size += (digest === null ? 0 : 1) - (before === undefined ? 0 : 1)
   }
 
@@ -75,8 +75,8 @@ export class HashTree implements MerkleTree {
     const { high, low, stale } = this.#hashes
     hashText(key, digest)
     const at = (LEVEL_START[DEPTH] ?? 0) + leaf
-    high[at] = (high[at] ?? 0) ^ hashed.high
-    low[at] = (low[at] ?? 0) ^ hashed.low
+    high[at] = (high[at] ?? 0) ^ hashResult.high
+    low[at] = (low[at] ?? 0) ^ hashResult.low
     let index = leaf
     for (let level = DEPTH - 1; level >= 0; level--) {
       index = Math.floor(index / (FAN_OUT[level] ?? 1))
@@ -85,7 +85,7 @@ export class HashTree implements MerkleTree {
   }
 
   #hashAt(level: number, index: number): string {
-    if (this.#hashes === null) return NOTHING
+    if (this.#hashes === null) return EMPTY_HASH
     this.#refresh(this.#hashes, level, index)
     const at = (LEVEL_START[level] ?? 0) + index
     return hex(this.#hashes.high[at] ?? 0) + hex(this.#hashes.low[at] ?? 0)
@@ -100,11 +100,11 @@ export class HashTree implements MerkleTree {
     for (let i = 0; i < count; i++) {
       this.#refresh(hashes, level + 1, index * count + i)
       const [childHigh, childLow] = [hashes.high[first + i] ?? 0, hashes.low[first + i] ?? 0]
-      // An empty child adds nothing, so that a tree that has been emptied equals one that was never filled.
+      // Skip empty children, so that an emptied tree has the same hash as a new one.
       if (childHigh === 0 && childLow === 0) continue
       mixPair(childHigh, childLow, i)
-      high ^= hashed.high
-      low ^= hashed.low
+      high ^= hashResult.high
+      low ^= hashResult.low
     }
     hashes.high[at] = high
     hashes.low[at] = low
@@ -112,7 +112,7 @@ export class HashTree implements MerkleTree {
   }
 }
 
-/** Children taken from the root as one number of their level; null for what is no path. */
+/** Converts a path to the node's index within its level. Returns null for an invalid path. */
 function indexOf(path: string): number | null {
   if (path.length > DEPTH) return null
   let index = 0
@@ -129,14 +129,13 @@ export function isLeafPath(path: string): boolean {
   return path.length === DEPTH && indexOf(path) !== null
 }
 
-/** The path of the i-th child. */
 export function childPath(path: string, i: number): string {
   assert(i < DIGITS.length, 'a node of the tree has at most 16 children')
   return path + DIGITS.charAt(i)
 }
 
-/** The answer of the two functions below: both halves of a 64-bit hash, without an object for each. */
-const hashed = { high: 0, low: 0 }
+/** The 64-bit result of `hashText` and `mixPair`, shared to avoid an allocation per hash. */
+const hashResult = { high: 0, low: 0 }
 
 function hashText(key: string, digest: string): void {
   let high = 0x2f6e2b1
@@ -158,18 +157,18 @@ function hashText(key: string, digest: string): void {
   mixPair(high, low, 0)
 }
 
-/** Every bit of either half and of the place decides about every bit of both. */
-function mixPair(a: number, b: number, place: number): void {
-  let high = a ^ Math.imul(place + 1, 0x9e3779b1)
-  let low = b ^ Math.imul(place + 1, 0x85ebca77)
+/** Mixes a 64-bit value with a child index, so that every input bit affects every output bit. */
+function mixPair(a: number, b: number, childIndex: number): void {
+  let high = a ^ Math.imul(childIndex + 1, 0x9e3779b1)
+  let low = b ^ Math.imul(childIndex + 1, 0x85ebca77)
   for (let round = 0; round < 2; round++) {
     high = Math.imul(high ^ (high >>> 16) ^ low, 0x7feb352d)
     low = Math.imul(low ^ (low >>> 15) ^ high, 0x846ca68b)
     high ^= high >>> 15
     low ^= low >>> 16
   }
-  hashed.high = high >>> 0
-  hashed.low = low >>> 0
+  hashResult.high = high >>> 0
+  hashResult.low = low >>> 0
 }
 
 function hex(word: number): string {

@@ -1,14 +1,14 @@
-/** A hash tree over the keys of one partition (§4.7): equal roots mean equal copies. */
+/** The interface of a Merkle tree over the keys of one partition (Dynamo §4.7). Equal roots mean equal copies. */
 
-/** Digests of parts of the tree as text. Paths are the children taken from the root, `''` the root itself. */
+/** A path is a string of child indexes starting at the root, and `''` is the root itself. */
 export interface MerkleTree {
   readonly root: string
-  /** The hashes of the children of an inner node, in their order; empty below a leaf. */
+  /** Returns the child hashes of an inner node in order, or nothing for a leaf. */
   children(path: string): readonly string[]
   isLeaf(path: string): boolean
-  /** Key and digest of everything under a leaf. */
+  /** Returns the key and digest of every entry in a leaf. */
   keys(path: string): readonly (readonly [key: string, digest: string])[]
-  /** `digest` null: the key is gone. */
+  /** Sets a key's digest, or removes the key if `digest` is null. */
   set(key: string, digest: string | null): void
   readonly size: number
 }

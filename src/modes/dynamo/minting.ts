@@ -1,65 +1,67 @@
 /**
- * Under which name this node mints the next event of a key. A counter that goes back loses acknowledged writes: whoever has seen
- * event 7 of an actor takes its second event 7 for old. So each life has a name of its own, and a life that forgot a copy it had
- * minted on goes on under the next name.
+ * Chooses the actor id for a key's next dot. A reused counter loses acknowledged writes, because replicas treat the new dot as already
+ * seen. So each incarnation has its own actor id, and switches to a new one when it has dropped a copy that it wrote to.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import type { DynamoOptions } from './settings.ts'
 import { situations } from './situations.ts'
-import { mayBeCut } from './versions/capped.ts'
-import { has, same } from './versions/causality.ts'
-import type { Copy, Dot } from './versions.ts'
+import { mayBeTruncated } from './versions/capped.ts'
+import { hasDot, isSameDot } from './versions/causality.ts'
+import type { Dot, KeyCopy } from './versions.ts'
 
-/** Keys of which the last event is remembered; when there are more, all are forgotten at once, and the name with them. */
-const MOST_KEYS = 50_000
+/** Number of keys whose last dot is remembered. On overflow the table is cleared and a new actor id begins. */
+const MAX_KEYS = 50_000
 
-/** Whether the next event of an actor may be minted on this copy, when `dot` was its last one. The last writer's copies have no events at all. */
-export function remembers(copy: Copy, dot: Dot, { versions, clockCap }: Pick<DynamoOptions, 'versions' | 'clockCap'>): boolean {
-  if (versions === 'lww' || has(copy.seen, dot)) return true
-  // The paper's clock needs only a number that is new: it claims earlier events of its coordinator anyway.
-  if (versions === 'classic') return mayBeCut(copy.seen, dot, clockCap)
-  // A full clock may have cut the event, or never have seen it. The next number would claim it, and so delete a write that nobody replaced.
-  return copy.versions.some((version) => same(version.dot, dot))
+/**
+ * Whether an actor whose last dot was `dot` can safely create its next dot on this copy. Last-write-wins has no counters, so it always can.
+ */
+export function canContinueActor(copy: KeyCopy, dot: Dot, { versions, clockCap }: Pick<DynamoOptions, 'versions' | 'clockCap'>): boolean {
+  if (versions === 'lww' || hasDot(copy.seen, dot)) return true
+  // A classic vector clock only needs an unused counter, since it covers all earlier events of its actor anyway.
+  if (versions === 'classic') return mayBeTruncated(copy.seen, dot, clockCap)
+  // A full clock may have pruned the dot or never seen it. The next counter would cover that dot, and so discard a write that nothing
+  // superseded.
+  return copy.versions.some((version) => isSameDot(version.dot, dot))
 }
 
-export class Minting {
+export class ActorIdAllocator {
   readonly #id: EndpointId
-  readonly #last = new Map<string, Dot>()
-  readonly #covers: (copy: Copy, dot: Dot) => boolean
-  /** How often this life has gone over to a new name. */
+  readonly #lastDots = new Map<string, Dot>()
+  readonly #canContinue: (copy: KeyCopy, dot: Dot) => boolean
+  /** Number of times that this incarnation has switched to a new actor id. */
   #generation = 0
 
-  constructor(id: EndpointId, covers: (copy: Copy, dot: Dot) => boolean) {
+  constructor(id: EndpointId, canContinue: (copy: KeyCopy, dot: Dot) => boolean) {
     this.#id = id
-    this.#covers = covers
+    this.#canContinue = canContinue
   }
 
-  /** `n4`, in its second life `n4.2`, once that has forgotten something `n4.2.1`. `base`: what the event will be minted on. */
-  nameFor(key: string, base: Copy, life: number): string {
-    const last = this.#last.get(key)
-    if (last !== undefined && this.#covers(base, last)) return last.actor
+  /** Returns the actor id for a new dot on `base`: `n4`, then `n4.2` in the second incarnation, and `n4.2.1` after a switch. */
+  actorFor(key: string, base: KeyCopy, incarnation: number): string {
+    const last = this.#lastDots.get(key)
+    if (last !== undefined && this.#canContinue(base, last)) return last.actor
     if (last !== undefined) {
       reached(situations.actorRenamed)
-      this.#last.delete(key)
+      this.#lastDots.delete(key)
       this.#generation++
     }
-    if (this.#generation > 0) return `${this.#id}.${life}.${this.#generation}`
-    return life === 1 ? this.#id : `${this.#id}.${life}`
+    if (this.#generation > 0) return `${this.#id}.${incarnation}.${this.#generation}`
+    return incarnation === 1 ? this.#id : `${this.#id}.${incarnation}`
   }
 
-  /** A write that is repeated names its event again, which need not be the last. */
-  minted(key: string, dot: Dot): void {
-    const last = this.#last.get(key)
+  /** Remembers the key's last dot. A retried write may report an older dot, which is ignored. */
+  recordDot(key: string, dot: Dot): void {
+    const last = this.#lastDots.get(key)
     if (last?.actor === dot.actor && last.n > dot.n) return
-    if (this.#last.size >= MOST_KEYS && !this.#last.has(key)) this.forget()
-    this.#last.set(key, dot)
+    if (this.#lastDots.size >= MAX_KEYS && !this.#lastDots.has(key)) this.startNewGeneration()
+    this.#lastDots.set(key, dot)
   }
 
-  /** From now on under the next name, whatever the key. */
-  forget(): void {
-    this.#last.clear()
+  /** Switches to a new actor id for all keys. */
+  startNewGeneration(): void {
+    this.#lastDots.clear()
     this.#generation++
   }
 }

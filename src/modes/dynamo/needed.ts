@@ -1,50 +1,49 @@
 /**
- * What of a stream a later life needs: of each thing the newest record, and none of what is gone. All else is old, and only takes room.
- * A kind of record that is not told apart here does not compile.
+ * Tracks the live records of a stream for compaction: the newest record of each subject that still exists. All other records are garbage.
  */
 import { unreachable } from '../../machine/assert.ts'
-import type { StoredRecord } from './house.ts'
+import type { DynamoRecord } from './house.ts'
 
-/** What a record is about. Its newest record takes the place of those before. */
-export type Thing =
+/** The entity that a record describes. A newer record with the same subject makes older ones obsolete. */
+export type RecordSubject =
   | { readonly kind: 'copy' | 'reaped'; readonly key: string }
   | { readonly kind: 'hint'; readonly home: string; readonly key: string }
   | { readonly kind: 'map' | 'made' }
 
-export interface Place {
-  readonly thing: Thing
-  /** Of its newest record. */
+export interface LiveRecord {
+  readonly subject: RecordSubject
+  /** The position of the subject's newest record. */
   readonly position: number
   readonly bytes: number
 }
 
-export class Needed {
-  /** In the order of their records. */
-  readonly #places = new Map<string, Place>()
-  #bytes = 0
-  #all = 0
+export class LiveRecordIndex {
+  /** The live records in stream order. */
+  readonly #records = new Map<string, LiveRecord>()
+  #liveBytes = 0
+  #totalBytes = 0
 
-  /** What the needed records take. */
+  /** Total size of the live records. */
   get bytes(): number {
-    return this.#bytes
+    return this.#liveBytes
   }
 
-  /** What all records took that there ever were in this life, the needed ones among them. */
-  get all(): number {
-    return this.#all
+  /** Total size of all records that this incarnation has recovered or written. */
+  get totalBytes(): number {
+    return this.#totalBytes
   }
 
-  /** The oldest first. Whatever is stored while somebody goes through them comes later. */
-  places(): IterableIterator<Place> {
-    return this.#places.values()
+  /** Iterates over the live records, including those added during the iteration. */
+  oldestFirst(): IterableIterator<LiveRecord> {
+    return this.#records.values()
   }
 
-  add(position: number, record: StoredRecord, bytes: number): void {
-    this.#all += bytes
-    const put = (thing: Thing): void => {
-      this.forget(thing)
-      this.#places.set(nameOf(thing), { thing, position, bytes })
-      this.#bytes += bytes
+  add(position: number, record: DynamoRecord, bytes: number): void {
+    this.#totalBytes += bytes
+    const put = (subject: RecordSubject): void => {
+      this.delete(subject)
+      this.#records.set(indexKeyOf(subject), { subject, position, bytes })
+      this.#liveBytes += bytes
     }
     switch (record.kind) {
       case 'copy':
@@ -52,14 +51,14 @@ export class Needed {
         put({ kind: record.kind, key: record.key })
         return
       case 'drop':
-        this.forget({ kind: 'copy', key: record.key })
+        this.delete({ kind: 'copy', key: record.key })
         if (record.reaped !== null) put({ kind: 'reaped', key: record.key })
         return
       case 'hint':
         put({ kind: 'hint', home: record.home, key: record.key })
         return
       case 'hint-gone':
-        this.forget({ kind: 'hint', home: record.home, key: record.key })
+        this.delete({ kind: 'hint', home: record.home, key: record.key })
         return
       case 'map':
       case 'made':
@@ -70,14 +69,14 @@ export class Needed {
     }
   }
 
-  forget(thing: Thing): void {
-    const name = nameOf(thing)
-    this.#bytes -= this.#places.get(name)?.bytes ?? 0
-    this.#places.delete(name)
+  delete(subject: RecordSubject): void {
+    const name = indexKeyOf(subject)
+    this.#liveBytes -= this.#records.get(name)?.bytes ?? 0
+    this.#records.delete(name)
   }
 }
 
-function nameOf(thing: Thing): string {
-  if (thing.kind === 'hint') return `hint ${thing.home} ${thing.key}`
-  return 'key' in thing ? `${thing.kind} ${thing.key}` : thing.kind
+function indexKeyOf(subject: RecordSubject): string {
+  if (subject.kind === 'hint') return `hint ${subject.home} ${subject.key}`
+  return 'key' in subject ? `${subject.kind} ${subject.key}` : subject.kind
 }

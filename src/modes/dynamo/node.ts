@@ -1,72 +1,72 @@
-/** The Dynamo node: builds the parts, gives them back what the disk kept, and hands each input to whom it is for. */
+/** The Dynamo node's state machine. It builds the components, replays the disk into them, and dispatches each input. */
 import { assert, unreachable } from '../../machine/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../machine/contract.ts'
-import type { NodeRoleOptions, Settings } from '../mode.ts'
-import { Cleaner } from './cleaner.ts'
-import { serveRequests } from './coordinator/requests.ts'
-import { CopyStore } from './copies.ts'
-import { LocalDetector } from './detector.ts'
-import type { Body, StoredRecord } from './house.ts'
-import { inspect } from './inspect.ts'
-import { Kernel } from './kernel.ts'
-import type { Thing } from './needed.ts'
-import type { Part, Parts } from './parts.ts'
-import { decodeRecord } from './records.ts'
+import type { NodeMachineOptions, Settings } from '../mode.ts'
+import { LogCompactor } from './cleaner.ts'
+import { serveClientRequests } from './coordinator/requests.ts'
+import { InMemoryReplicaStore } from './copies.ts'
+import { LocalFailureDetector } from './detector.ts'
+import type { DynamoRecord, MessageBody } from './house.ts'
+import { inspectNode } from './inspect.ts'
+import { NodeKernel } from './kernel.ts'
+import type { RecordSubject } from './needed.ts'
+import type { ComponentFactories, NodeComponent } from './parts.ts'
+import { decodeDynamoRecord } from './records.ts'
 import { serveReplica } from './replica.ts'
-import { readOptions, refuse, settings } from './settings.ts'
-import { shippedParts } from './shipped.ts'
+import { parseDynamoOptions, settings, validateDynamoSettings } from './settings.ts'
+import { defaultComponents } from './shipped.ts'
 import { createVersioning } from './versions/versionings.ts'
 
-/** A turn that comes this much late means that the process itself stood still. */
+/** A step that is this late means that the process was paused. */
 const STALL_US = 100_000
-/** The type of a message names a counter and a server: ours are short. */
-const LONGEST_TYPE = 64
+/** Bounds the length of a message type, which is used to look up a handler. */
+const MAX_TYPE_LENGTH = 64
 
 export class DynamoNode implements Machine {
-  readonly #kernel: Kernel
-  readonly #copies: CopyStore
-  readonly #detector: LocalDetector
-  readonly #parts: readonly Part[]
-  readonly #cleaner: Cleaner
-  #given: Settings
+  readonly #kernel: NodeKernel
+  readonly #copies: InMemoryReplicaStore
+  readonly #detector: LocalFailureDetector
+  readonly #components: readonly NodeComponent[]
+  readonly #compactor: LogCompactor
+  #settings: Settings
   #started = false
 
-  /** Throws RangeError for settings that do not parse and for an unknown bug. */
-  constructor(options: NodeRoleOptions, parts: Parts = shippedParts) {
-    this.#given = options.settings
-    const kernel = new Kernel(options, createVersioning)
+  /** Throws RangeError for invalid settings or an unknown bug name. */
+  constructor(options: NodeMachineOptions, factories: ComponentFactories = defaultComponents) {
+    this.#settings = options.settings
+    const kernel = new NodeKernel(options, createVersioning)
     this.#kernel = kernel
-    const membership = parts.membership(kernel, options.members)
-    this.#copies = new CopyStore(kernel, parts.tree)
-    this.#detector = new LocalDetector(kernel)
-    const hints = parts.hints(kernel)
-    const transfers = parts.transfers(kernel)
-    const admission = parts.admission(kernel)
-    kernel.settle({ membership, copies: this.#copies, detector: this.#detector, hints, transfers, admission })
-    serveRequests(kernel)
+    const membership = factories.membership(kernel, options.members)
+    this.#copies = new InMemoryReplicaStore(kernel, factories.tree)
+    this.#detector = new LocalFailureDetector(kernel)
+    const hints = factories.hints(kernel)
+    const transfers = factories.transfers(kernel)
+    const admission = factories.admission(kernel)
+    kernel.attach({ membership, copies: this.#copies, detector: this.#detector, hints, transfers, admission })
+    serveClientRequests(kernel)
     serveReplica(kernel)
-    this.#parts = [membership, this.#copies, hints, transfers, admission, ...parts.others.map((build) => build(kernel))]
-    this.#cleaner = new Cleaner(kernel, (thing) => this.#again(thing))
+    this.#components = [membership, this.#copies, hints, transfers, admission, ...factories.background.map((build) => build(kernel))]
+    this.#compactor = new LogCompactor(kernel, (subject) => this.#currentRecordOf(subject))
   }
 
   step({ nowUs, wallMs, inputs }: StepInput): Output {
     const kernel = this.#kernel
-    const late = nowUs - kernel.deadlineUs > STALL_US
-    kernel.now(nowUs, wallMs)
-    if (late) this.#detector.stalled()
-    for (const input of inputs) this.#take(input)
+    const wasStalled = nowUs - kernel.deadlineUs > STALL_US
+    kernel.setTime(nowUs, wallMs)
+    if (wasStalled) this.#detector.onLocalStall()
+    for (const input of inputs) this.#handleInput(input)
     if (this.#started) {
       kernel.runDue()
-      this.#cleaner.look()
+      this.#compactor.compactIfDue()
     }
-    return kernel.finish()
+    return kernel.takeOutput()
   }
 
   inspect(query: InspectQuery): unknown {
-    return inspect(this.#kernel, this.#copies, query)
+    return inspectNode(this.#kernel, this.#copies, query)
   }
 
-  #take(input: Input): void {
+  #handleInput(input: Input): void {
     switch (input.kind) {
       case 'start':
         this.#start(input)
@@ -75,7 +75,7 @@ export class DynamoNode implements Machine {
         this.#receive(input.from, input.message)
         return
       case 'stored':
-        this.#kernel.stored(input.stream, input.upTo)
+        this.#kernel.markDurable(input.stream, input.upTo)
         return
       case 'tick':
         return
@@ -94,20 +94,20 @@ export class DynamoNode implements Machine {
     kernel.start(incarnation)
     for (const [stream, stored] of [['log', log] as const, ['bulk', bulk] as const]) {
       stored.forEach((bytes, i) => {
-        const record = decodeRecord(bytes, `${stream} record ${i + 1}`)
-        kernel.found(stream, i + 1, record, bytes.length)
-        for (const part of this.#parts) part.recover?.(record)
+        const record = decodeDynamoRecord(bytes, `${stream} record ${i + 1}`)
+        kernel.recoverRecord(stream, i + 1, record, bytes.length)
+        for (const component of this.#components) component.recover?.(record)
       })
-      kernel.recovered(stream, stored.length)
+      kernel.finishRecovery(stream, stored.length)
     }
-    for (const part of this.#parts) part.begin?.(lostDisk)
-    // It stays so for all its later lives, which find what came since.
+    for (const component of this.#components) component.begin?.(lostDisk)
+    // `lostDisk` stays true in all later incarnations, so emit the event only while the disk is still empty.
     if (lostDisk && log.length + bulk.length === 0) kernel.emit('lost-disk', {})
   }
 
-  #again(thing: Thing): StoredRecord | null {
-    for (const part of this.#parts) {
-      const record = part.again?.(thing)
+  #currentRecordOf(subject: RecordSubject): DynamoRecord | null {
+    for (const component of this.#components) {
+      const record = component.currentRecordOf?.(subject)
       if (record !== undefined) return record
     }
     return null
@@ -115,7 +115,7 @@ export class DynamoNode implements Machine {
 
   #receive(from: EndpointId, message: unknown): void {
     assert(this.#started, 'start comes before messages')
-    const body = bodyOf(message)
+    const body = parseBody(message)
     if (body === null || from === this.#kernel.id) this.#kernel.drop('malformed')
     else this.#kernel.receive(from, body)
   }
@@ -127,30 +127,30 @@ export class DynamoNode implements Machine {
       return
     }
     const { name, value } = control
-    const refuseIt = (why: string): void => kernel.emit('setting-refused', { name, why })
+    const refuseSetting = (why: string): void => kernel.emit('setting-refused', { name, why })
     if (settings.find((spec) => spec.name === name)?.live !== true) {
-      refuseIt('not a live setting')
+      refuseSetting('not a live setting')
       return
     }
-    const changed = { ...this.#given, [name]: value }
+    const changed = { ...this.#settings, [name]: value }
     try {
-      const options = readOptions(changed)
-      const why = refuse(changed, Math.max(options.n, kernel.membership.ring.members.length))
+      const options = parseDynamoOptions(changed)
+      const why = validateDynamoSettings(changed, Math.max(options.n, kernel.membership.ring.members.length))
       if (why !== null) {
-        refuseIt(why)
+        refuseSetting(why)
         return
       }
       kernel.options = options
-      this.#given = changed
+      this.#settings = changed
     } catch (error) {
-      refuseIt(error instanceof Error ? error.message : String(error))
+      refuseSetting(error instanceof Error ? error.message : String(error))
     }
   }
 }
 
-/** A message is an object with a short name of its own; all else is checked by whom it is for. */
-function bodyOf(message: unknown): Body | null {
+/** Accepts any object with a short `type`. Its handler validates the other fields. */
+function parseBody(message: unknown): MessageBody | null {
   if (typeof message !== 'object' || message === null || Array.isArray(message)) return null
   const { type } = message as { readonly type?: unknown }
-  return typeof type === 'string' && type.length <= LONGEST_TYPE ? (message as Body) : null
+  return typeof type === 'string' && type.length <= MAX_TYPE_LENGTH ? (message as MessageBody) : null
 }

@@ -1,24 +1,24 @@
-/** What only nodes may ask of a node: a client that tries is dropped and counted. */
+/** Registration of handlers for node-to-node requests. Such a request from a client is dropped and counted. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import type { Answer, Body, House } from './house.ts'
+import type { MessageBody, NodeContext, Respond } from './house.ts'
 
 /**
- * What keeps something that another node sends. Never from one that was removed; nor here once this node has left and said that nobody
- * needs it, since its process may end at any moment. Both hear of the map instead of an answer.
+ * Registers a handler that stores data from a peer. The request is dropped if the sender was removed by force, or if this node has
+ * completed its leave and may exit at any moment. The sender then gets a gossip exchange instead of a reply.
  */
-export function serveKeepers(house: House, type: string, serve: (body: Body, answer: Answer) => void): void {
-  serveNodes(house, type, (from, body, answer) => {
-    const hasGone = house.membership.departure?.done === true
-    if (!hasGone && !house.membership.isRemoved(from)) return serve(body, answer)
-    house.drop(hasGone ? 'has-left' : 'removed-node')
-    house.membership.compare(from)
+export function servePeerWrites(ctx: NodeContext, type: string, handler: (body: MessageBody, reply: Respond) => void): void {
+  servePeers(ctx, type, (from, body, reply) => {
+    const hasLeft = ctx.membership.departure?.done === true
+    if (!hasLeft && !ctx.membership.isRemoved(from)) return handler(body, reply)
+    ctx.drop(hasLeft ? 'has-left' : 'removed-node')
+    ctx.membership.reconcileWith(from)
   })
 }
 
-export function serveNodes(house: House, type: string, serve: (from: EndpointId, body: Body, answer: Answer) => void): void {
-  house.serve(type, (from, body, answer) => {
-    if (isNode(from)) serve(from, body, answer)
-    else house.drop('not-a-node')
+export function servePeers(ctx: NodeContext, type: string, handler: (from: EndpointId, body: MessageBody, reply: Respond) => void): void {
+  ctx.serve(type, (from, body, reply) => {
+    if (isNode(from)) handler(from, body, reply)
+    else ctx.drop('not-a-node')
   })
 }

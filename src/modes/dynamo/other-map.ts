@@ -1,71 +1,70 @@
 /**
- * Maps differ for a while: a node that was away, or lost its disk, goes by an old one, and takes itself or others for homes that are none
- * any more. So who answers a coordinator says which homes it knows, and strict operations count only those that both know.
+ * Keeps strict quorums safe while membership maps differ. A node with a stale map may count nodes that are no longer replicas. So a
+ * responder with a different map reports its own replica list, and only nodes on both lists count.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { readCount, readEndpoint, readList } from '../shape.ts'
-import type { House } from './house.ts'
+import type { NodeContext } from './house.ts'
 
-/** What a node says that goes by another map than who asks. */
-export interface OtherMap {
-  /** Of the key that was asked for. */
+/** The extra fields in the reply of a node whose membership map differs from the coordinator's. */
+export interface MapMismatch {
+  /** The replicas of the requested key, according to the responder. */
   readonly homes: readonly EndpointId[]
-  /** How many changes of the map it knows. */
+  /** The length of the responder's membership history. */
   readonly changes: number
 }
 
-/** More homes than any key has. */
-const MOST_HOMES = 16
+const MAX_REPLICAS = 16
 
-/** The digest of the map here, for whom this node asks. Null: nobody has confirmed that map since the disk was lost. */
-export function mapToTell({ membership, transfers }: House): string | null {
+/** Returns the map digest to send with a request, or null if no peer has confirmed the map since a disk loss. */
+export function confirmedMapDigest({ membership, transfers }: NodeContext): string | null {
   return transfers.isMapConfirmed ? membership.ring.digest : null
 }
 
-/** `asked`: what `mapToTell` gave to who asks. Null: it is the map here. */
-export function otherMap({ membership, transfers }: House, key: string, asked: unknown): OtherMap | null {
+/** Compares the sender's `confirmedMapDigest` with the local map. Returns null if they match. */
+export function mapMismatchOf({ membership, transfers }: NodeContext, key: string, senderDigest: unknown): MapMismatch | null {
   const { ring, history } = membership
-  if (asked === ring.digest) return null
-  // Two that lost their disks would agree on the founders' map, whatever has changed since.
-  if (asked === null && !transfers.isMapConfirmed) return { homes: [], changes: 0 }
-  return { homes: ring.homes(ring.partitionOf(key)).slice(0, MOST_HOMES), changes: history.length }
+  if (senderDigest === ring.digest) return null
+  // Two nodes that lost their disks must not confirm each other: both have the initial map, however outdated it is.
+  if (senderDigest === null && !transfers.isMapConfirmed) return { homes: [], changes: 0 }
+  return { homes: ring.replicasOf(ring.partitionOf(key)).slice(0, MAX_REPLICAS), changes: history.length }
 }
 
-/** Undefined: it is none of ours. */
-export function readOtherMap(raw: unknown): OtherMap | null | undefined {
+/** Returns undefined for malformed input. */
+export function parseMapMismatch(raw: unknown): MapMismatch | null | undefined {
   if (raw === null) return null
   if (typeof raw !== 'object') return undefined
-  const { homes, changes } = raw as Readonly<Record<string, unknown>>
-  const [nodes, count] = [readList(homes, readEndpoint, MOST_HOMES), readCount(changes)]
+  const { homes: replicas, changes } = raw as Readonly<Record<string, unknown>>
+  const [nodes, count] = [readList(replicas, readEndpoint, MAX_REPLICAS), readCount(changes)]
   return nodes === undefined || count === undefined ? undefined : { homes: nodes, changes: count }
 }
 
-/** Homes of one key that are none by the maps of those who answered. */
-export class FormerHomes {
-  readonly #house: House
-  readonly #homes: readonly EndpointId[]
+/** Collects the replicas of a key that, according to the responders' membership maps, are no longer replicas. */
+export class FormerReplicas {
+  readonly #ctx: NodeContext
+  readonly #replicas: readonly EndpointId[]
   readonly #former = new Set<EndpointId>()
-  /** Nobody with a map of its own has said yet that this node is a home. */
-  #isDoubtful: boolean
+  /** Whether this node lost its map, and no responder has confirmed yet that it is a replica. */
+  #isSelfUnconfirmed: boolean
 
-  /** `homes`: by the map here. */
-  constructor(house: House, homes: readonly EndpointId[]) {
-    this.#house = house
-    this.#homes = homes
-    this.#isDoubtful = !house.transfers.isMapConfirmed
+  /** `replicas` is the key's replica list under the local map. */
+  constructor(ctx: NodeContext, replicas: readonly EndpointId[]) {
+    this.#ctx = ctx
+    this.#replicas = replicas
+    this.#isSelfUnconfirmed = !ctx.transfers.isMapConfirmed
   }
 
-  heard(from: EndpointId, other: OtherMap | null): void {
+  recordReply(from: EndpointId, other: MapMismatch | null): void {
     if (other === null) return
-    // Whoever knows less than this node can speak for itself alone: it may not have heard of a newcomer.
-    const judged = other.changes < this.#house.membership.history.length ? [from] : this.#homes
-    const former = judged.filter((node) => this.#homes.includes(node) && !other.homes.includes(node))
-    if (former.length > 0) this.#house.membership.compare(from)
+    // A responder with a shorter history can only disqualify itself, since it may not know of a new member.
+    const candidates = other.changes < this.#ctx.membership.history.length ? [from] : this.#replicas
+    const former = candidates.filter((node) => this.#replicas.includes(node) && !other.homes.includes(node))
+    if (former.length > 0) this.#ctx.membership.reconcileWith(from)
     for (const node of former) this.#former.add(node)
-    if (other.homes.includes(this.#house.id)) this.#isDoubtful = false
+    if (other.homes.includes(this.#ctx.id)) this.#isSelfUnconfirmed = false
   }
 
   has(node: EndpointId): boolean {
-    return this.#former.has(node) || (this.#isDoubtful && node === this.#house.id)
+    return this.#former.has(node) || (this.#isSelfUnconfirmed && node === this.#ctx.id)
   }
 }

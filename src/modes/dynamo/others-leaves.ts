@@ -1,117 +1,117 @@
 /**
- * A node is asked about another one: that it leave, which it does by itself and is only followed in, or that it be removed without
- * being asked. Silence alone removes nobody (§4.8.1): who is silent may have acknowledged what no other has.
+ * Handles requests about another node: a graceful leave, which is relayed to that node and polled, or a forced removal. A timeout never
+ * removes a node (Dynamo §4.8.1), because it may hold the only copy of an acknowledged write.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Gossip } from './gossip.ts'
-import type { Answer, Body, House } from './house.ts'
-import { joinedAt, readChanges } from './map-history.ts'
-import type { NodeMap } from './membership.ts'
-import { refuse, refuseGone } from './refusal.ts'
+import type { MessageBody, NodeContext, Respond } from './house.ts'
+import { lastJoinTimeOf, parseMembershipChanges } from './map-history.ts'
+import type { MembershipMap } from './membership.ts'
+import { refuseChange, refuseNonMember } from './refusal.ts'
 
-/** How often who asked for it asks again. */
-const ASK_AGAIN_US = 250_000
-/** After so long without a word from it nobody waits any longer. It may still hear what it was asked, and leave. */
-const LONGEST_SILENCE_US = 10_000_000
-/** Requests that wait for one leave; more are not answered. */
-const MOST_WAITING = 64
-/** Of the known-bad variant. */
-const SHORT_SILENCE_US = 900_000
+/** Interval at which the leaving node is polled. */
+const POLL_US = 250_000
+/** The request fails after this long without a reply. The node may still receive it and leave. */
+const MAX_SILENCE_US = 10_000_000
+/** Maximum number of requests that wait for one leave. Further ones are dropped. */
+const MAX_WAITING = 64
+/** The known-bad variant `silence-removes` removes a node after this timeout. */
+const BUGGY_SILENCE_US = 900_000
 
-interface Pursuit {
-  /** When it spoke last, or was asked first. */
-  readonly heardUs: number
-  /** When it joined last (Lamport), as this node knew at first: let in again meanwhile, it must not leave a second time. */
+interface LeavePoll {
+  /** The time of the leaving node's last reply, or of the first request to it. */
+  readonly lastReplyUs: number
+  /** The Lamport time of the node's last join when the request began. If it rejoins meanwhile, it must not leave again. */
   readonly joined: number
-  /** It was a member when it was asked first, or has handed over since. */
-  readonly isNews: boolean
+  /** Whether the node was still a member or still handing off data during this request. */
+  readonly causedChange: boolean
 }
 
-export class OthersLeaves {
-  readonly #house: House
-  readonly #map: NodeMap
+export class RemoteLeaveHandler {
+  readonly #ctx: NodeContext
+  readonly #map: MembershipMap
   readonly #gossip: Gossip
-  /** Who waits, by the node that leaves: each is followed once. */
-  readonly #waiting = new Map<EndpointId, Answer[]>()
+  /** The waiting requests by leaving node. Each node is polled by a single loop. */
+  readonly #waiting = new Map<EndpointId, Respond[]>()
 
-  constructor(house: House, map: NodeMap, gossip: Gossip) {
-    this.#house = house
+  constructor(ctx: NodeContext, map: MembershipMap, gossip: Gossip) {
+    this.#ctx = ctx
     this.#map = map
     this.#gossip = gossip
   }
 
-  leave(node: EndpointId, answer: Answer): void {
+  leave(node: EndpointId, reply: Respond): void {
     const waiting = this.#waiting.get(node)
     if (waiting !== undefined) {
-      if (waiting.length < MOST_WAITING) waiting.push(answer)
-      else this.#house.drop('too-many-wait-for-leave')
+      if (waiting.length < MAX_WAITING) waiting.push(reply)
+      else this.#ctx.drop('too-many-wait-for-leave')
       return
     }
-    // One that has left may still have to hand over.
+    // A node that has already left may still be handing off data.
     const hasLeft = this.#map.history.some((change) => change.node === node) && !this.#map.isRemoved(node)
-    if (!this.#mayGo(node, answer, hasLeft)) return
-    this.#waiting.set(node, [answer])
+    if (!this.#checkCanLeave(node, reply, hasLeft)) return
+    this.#waiting.set(node, [reply])
     const { history, ring } = this.#map
-    this.#ask(node, { heardUs: this.#house.nowUs, joined: joinedAt(history, node), isNews: ring.members.includes(node) })
+    this.#poll(node, { lastReplyUs: this.#ctx.nowUs, joined: lastJoinTimeOf(history, node), causedChange: ring.members.includes(node) })
   }
 
-  /** What it alone has goes with it. */
-  remove(node: EndpointId, answer: Answer): void {
-    if (!this.#mayGo(node, answer)) return
-    if (this.#map.change('leave', node) === null) {
-      refuse(answer, 'the map is full')
+  /** Removes a node by force. Data that only that node holds is lost. */
+  remove(node: EndpointId, reply: Respond): void {
+    if (!this.#checkCanLeave(node, reply)) return
+    if (this.#map.recordChange('leave', node) === null) {
+      refuseChange(reply, 'the map is full')
       return
     }
-    this.#gossip.spread()
-    answer({ type: 'changed', node, history: this.#map.history }, this.#map.position)
+    this.#gossip.gossipNow()
+    reply({ type: 'changed', node, history: this.#map.history }, this.#map.position)
   }
 
-  /** False: it was refused. */
-  #mayGo(node: EndpointId, answer: Answer, hasLeft = false): boolean {
+  /** Sends a refusal and returns false if the node cannot leave. */
+  #checkCanLeave(node: EndpointId, reply: Respond, hasLeft = false): boolean {
     const { members } = this.#map.ring
-    if (!members.includes(node) && !hasLeft) refuseGone(answer, node, this.#map)
-    else if (members.length === 1 && members.includes(node)) refuse(answer, `${node} is the last node of the ring`)
-    else if (!this.#map.isMember) refuse(answer, `${this.#house.id} is not in the ring itself`)
+    if (!members.includes(node) && !hasLeft) refuseNonMember(reply, node, this.#map)
+    else if (members.length === 1 && members.includes(node)) refuseChange(reply, `${node} is the last node of the ring`)
+    else if (!this.#map.isMember) refuseChange(reply, `${this.#ctx.id} is not in the ring itself`)
     else return true
     return false
   }
 
-  #ask(node: EndpointId, pursuit: Pursuit): void {
-    const house = this.#house
-    const { heardUs, joined } = pursuit
-    house.ask(node, { type: 'leave', node, joined }, house.options.detectorUs, (said) => {
-      if (said !== null) this.#hear(node, pursuit, said)
-      else if (house.bug === 'silence-removes' && house.nowUs - heardUs >= SHORT_SILENCE_US) {
-        for (const answer of this.#end(node)) this.remove(node, answer)
-      } else if (house.nowUs - heardUs < LONGEST_SILENCE_US) this.#ask(node, pursuit)
+  #poll(node: EndpointId, progress: LeavePoll): void {
+    const ctx = this.#ctx
+    const { lastReplyUs, joined } = progress
+    ctx.call(node, { type: 'leave', node, joined }, ctx.options.detectorUs, (response) => {
+      if (response !== null) this.#onReply(node, progress, response)
+      else if (ctx.bug === 'silence-removes' && ctx.nowUs - lastReplyUs >= BUGGY_SILENCE_US) {
+        for (const reply of this.#takeWaiters(node)) this.remove(node, reply)
+      } else if (ctx.nowUs - lastReplyUs < MAX_SILENCE_US) this.#poll(node, progress)
       else {
-        const why = `${node} does not answer ${house.id}, and only ${node} can hand over what it has`
-        for (const answer of this.#end(node)) answer({ type: 'refused', code: 'silent', why, maybe: true })
+        const why = `${node} does not answer ${ctx.id}, and only ${node} can hand over what it has`
+        for (const reply of this.#takeWaiters(node)) reply({ type: 'refused', code: 'silent', why, maybe: true })
       }
     })
   }
 
-  #hear(node: EndpointId, pursuit: Pursuit, said: Body): void {
-    const history = said.type === 'leaving' ? readChanges(said.history) : null
+  #onReply(node: EndpointId, progress: LeavePoll, response: MessageBody): void {
+    const history = response.type === 'leaving' ? parseMembershipChanges(response.history) : null
     if (history === null) {
-      const why = typeof said.why === 'string' ? said.why : `${node} refused`
-      for (const answer of this.#end(node)) refuse(answer, why, said.maybe === true)
+      const why = typeof response.why === 'string' ? response.why : `${node} refused`
+      for (const reply of this.#takeWaiters(node)) refuseChange(reply, why, response.maybe === true)
       return
     }
-    this.#map.learn(history)
-    // It left, and lost its disk since: it knows of no ring, and has nothing to hand over.
+    this.#map.merge(history)
+    // The node left and then lost its disk, so it has no history and nothing to hand off.
     const hasForgotten = !history.some((change) => change.node === node) && !this.#map.ring.members.includes(node)
-    if (said.left !== true && !hasForgotten) {
-      this.#house.after(ASK_AGAIN_US, () => this.#ask(node, { ...pursuit, heardUs: this.#house.nowUs, isNews: true }))
+    if (response.left !== true && !hasForgotten) {
+      this.#ctx.after(POLL_US, () => this.#poll(node, { ...progress, lastReplyUs: this.#ctx.nowUs, causedChange: true }))
       return
     }
-    for (const answer of this.#end(node)) {
-      if (pursuit.isNews) answer({ type: 'changed', node, history: this.#map.history }, this.#map.position)
-      else refuseGone(answer, node, this.#map)
+    for (const reply of this.#takeWaiters(node)) {
+      if (progress.causedChange) reply({ type: 'changed', node, history: this.#map.history }, this.#map.position)
+      else refuseNonMember(reply, node, this.#map)
     }
   }
 
-  #end(node: EndpointId): readonly Answer[] {
+  #takeWaiters(node: EndpointId): readonly Respond[] {
     const waiting = this.#waiting.get(node) ?? []
     this.#waiting.delete(node)
     return waiting

@@ -1,23 +1,23 @@
-/** Partitions by the names that all rings have in common. */
-import type { House } from './house.ts'
-import type { WholeRing } from './ring/build.ts'
+/** Resolves stable partition names to partition numbers in the current ring. */
+import type { NodeContext } from './house.ts'
+import type { PartitionedRing } from './ring/build.ts'
 
 export class PartitionNames {
-  readonly #house: House
-  #ring: WholeRing | null = null
-  #known: ReadonlyMap<string, number> = new Map()
+  readonly #ctx: NodeContext
+  #ring: PartitionedRing | null = null
+  #indexByName: ReadonlyMap<string, number> = new Map()
 
-  constructor(house: House) {
-    this.#house = house
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
   }
 
-  /** The partition's number in the ring of now; null if there is none of this name. */
+  /** Returns the partition's number, or null if the current ring has no partition of that name. */
   find(name: unknown): number | null {
-    const { ring } = this.#house.membership
+    const { ring } = this.#ctx.membership
     if (ring !== this.#ring) {
       this.#ring = ring
-      this.#known = new Map(Array.from({ length: ring.partitions }, (_, partition) => [ring.nameOf(partition), partition]))
+      this.#indexByName = new Map(Array.from({ length: ring.partitions }, (_, partition) => [ring.nameOf(partition), partition]))
     }
-    return typeof name === 'string' ? (this.#known.get(name) ?? null) : null
+    return typeof name === 'string' ? (this.#indexByName.get(name) ?? null) : null
   }
 }

@@ -1,29 +1,26 @@
-/**
- * What the kernel asks of the parts it is given, beyond what they are to each other: to take back their records, then to begin. The
- * node names the functions that make them; a test may name others.
- */
+/** The lifecycle of a node's components, and the factories that build them. Tests can substitute their own factories. */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Admission, Hints, House, Membership, StoredRecord, Transfers } from './house.ts'
+import type { AdmissionControl, DynamoRecord, HintStorage, NodeContext, RingMembership, TransferState } from './house.ts'
 import type { MerkleTree } from './merkle.ts'
-import type { Thing } from './needed.ts'
+import type { RecordSubject } from './needed.ts'
 
-/** A part's own life: all records first, in their order, then `begin`, once. */
-export interface Part {
-  /** A record of the disk. Parts ignore kinds that are not theirs. */
-  recover?(record: StoredRecord): void
-  /** The record that says how this is now, to be stored again; null if it is gone, undefined for what is not this part's. */
-  again?(thing: Thing): StoredRecord | null | undefined
-  /** All is recovered and every part exists: timers start here. `lostDisk`: this node had a life whose data is gone. */
+/** At startup a component gets all recovered records in order, and then one call of `begin`. */
+export interface NodeComponent {
+  /** Replays a record from the disk. A component ignores the kinds that it does not own. */
+  recover?(record: DynamoRecord): void
+  /** Returns the subject's current record for compaction: null if it was deleted, undefined if another component owns it. */
+  currentRecordOf?(subject: RecordSubject): DynamoRecord | null | undefined
+  /** Called after recovery, when all components exist, to start timers. `lostDisk` is true if an earlier incarnation's data is gone. */
   begin?(lostDisk: boolean): void
 }
 
-export interface Parts {
-  /** `founders`: the nodes of the first configuration; without this one among them if it was started to join. */
-  membership(house: House, founders: readonly EndpointId[]): Membership & Part
-  hints(house: House): Hints & Part
-  transfers(house: House): Transfers & Part
-  admission(house: House): Admission & Part
-  /** Anti-entropy, hint delivery, reaping and whatever else only serves and runs: nobody asks them anything. */
-  readonly others: readonly ((house: House) => Part)[]
+export interface ComponentFactories {
+  /** `founders` are the initial members. They exclude this node if it was started to join later. */
+  membership(ctx: NodeContext, founders: readonly EndpointId[]): RingMembership & NodeComponent
+  hints(ctx: NodeContext): HintStorage & NodeComponent
+  transfers(ctx: NodeContext): TransferState & NodeComponent
+  admission(ctx: NodeContext): AdmissionControl & NodeComponent
+  /** Components that no other component calls, such as anti-entropy and tombstone collection. */
+  readonly background: readonly ((ctx: NodeContext) => NodeComponent)[]
   tree(): MerkleTree
 }

@@ -1,40 +1,40 @@
-/** What a person hears of who is down and who is up again: one line for all that changed at about one moment. Programs read each change. */
+/** Batches the failure detector's up and down changes into one event for users. Programs read the individual events instead. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber } from '../../machine/ids.ts'
-import type { House } from './house.ts'
+import { compareIds } from '../../machine/ids.ts'
+import type { NodeContext } from './house.ts'
 
-/** A cut shows by and by, as one question after another stays unanswered. */
-const MOMENT_US = 500_000
+/** A network partition is detected peer by peer, so changes are collected for this long. */
+const BATCH_WINDOW_US = 500_000
 
-interface Change {
+interface PeerChange {
   readonly type: 'peers-down' | 'peers-up'
   readonly why: string
 }
 
-export class PeerNews {
-  readonly #house: House
-  /** What is not told yet, by peer, oldest first. */
-  readonly #changes = new Map<EndpointId, Change>()
+export class PeerStatusReporter {
+  readonly #ctx: NodeContext
+  /** The unreported change of each peer, oldest first. */
+  readonly #changes = new Map<EndpointId, PeerChange>()
 
-  constructor(house: House) {
-    this.#house = house
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
   }
 
-  add(peer: EndpointId, change: Change): void {
-    // Down and up again within a moment: nothing that anybody could have seen.
+  add(peer: EndpointId, change: PeerChange): void {
+    // Two opposite changes within one window cancel out.
     if (this.#changes.delete(peer)) return
     this.#changes.set(peer, change)
-    if (this.#changes.size === 1) this.#house.after(MOMENT_US, () => this.#tell())
+    if (this.#changes.size === 1) this.#ctx.after(BATCH_WINDOW_US, () => this.#flush())
   }
 
-  #tell(): void {
-    const lines = new Map<string, Change & { readonly peers: EndpointId[] }>()
+  #flush(): void {
+    const lines = new Map<string, PeerChange & { readonly peers: EndpointId[] }>()
     for (const [peer, { type, why }] of this.#changes) {
       const line = lines.get(`${type} ${why}`) ?? { type, why, peers: [] }
       lines.set(`${type} ${why}`, line)
       line.peers.push(peer)
     }
     this.#changes.clear()
-    for (const { type, why, peers } of lines.values()) this.#house.emit(type, { peers: peers.sort(byNumber), why })
+    for (const { type, why, peers } of lines.values()) this.#ctx.emit(type, { peers: peers.sort(compareIds), why })
   }
 }

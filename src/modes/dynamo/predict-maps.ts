@@ -1,57 +1,57 @@
-/** The map that each node goes by, for predictions: what it said last, or what it began with. */
+/** Each node's view of the ring for health prediction, with the partitions grouped by replica set. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { FaultView, Settings } from '../mode.ts'
-import { ringFrom } from './cluster-view.ts'
-import type { WholeRing } from './ring/build.ts'
-import { readHistory, showHistory } from './ring/history.ts'
-import { readOptions } from './settings.ts'
-import { historyOf, statusOf } from './status.ts'
+import { cachedRingOf } from './cluster-view.ts'
+import type { PartitionedRing } from './ring/build.ts'
+import { formatMembershipHistory, parseMembershipHistory } from './ring/history.ts'
+import { parseDynamoOptions } from './settings.ts'
+import { asDynamoStatus, mergedHistoryOf } from './status.ts'
 
-export interface MapView {
-  readonly ring: WholeRing
-  /** Partitions with the same homes fare alike: there are few such groups, however many partitions. */
-  readonly groups: readonly { readonly homes: readonly EndpointId[]; readonly names: readonly string[] }[]
+export interface RingView {
+  readonly ring: PartitionedRing
+  /** Partitions grouped by replica set. They share the same health, and there are far fewer groups than partitions. */
+  readonly groups: readonly { readonly replicas: readonly EndpointId[]; readonly names: readonly string[] }[]
 }
 
-/** By node. One that has said nothing yet goes by what the others know, and before anybody spoke by the founders' map. */
-export function mapsOf({ members, nodes, settings }: FaultView): ReadonlyMap<EndpointId, MapView> {
-  const said = nodes.flatMap(({ id, status }) => {
-    const read = statusOf(status)
-    return read === null ? [] : [{ id, status: read }]
+/** Returns each node's ring view. A node without a status gets the merged history of the others, or else the initial membership. */
+export function ringViewsOf({ members, nodes, settings }: FaultView): ReadonlyMap<EndpointId, RingView> {
+  const reports = nodes.flatMap(({ id, status }) => {
+    const parsed = asDynamoStatus(status)
+    return parsed === null ? [] : [{ id, status: parsed }]
   })
-  const own = new Map(said.map(({ id, status }) => [id, status.history]))
-  const known = said.length === 0 ? null : showHistory(historyOf(said.map(({ status }) => status)))
-  return new Map(members.map((id) => [id, mapView(own.get(id) ?? known ?? foundersOf(id, members, settings), settings)]))
+  const own = new Map(reports.map(({ id, status }) => [id, status.history]))
+  const merged = reports.length === 0 ? null : formatMembershipHistory(mergedHistoryOf(reports.map(({ status }) => status)))
+  return new Map(members.map((id) => [id, cachedRingViewOf(own.get(id) ?? merged ?? initialHistoryText(id, members, settings), settings)]))
 }
 
-function foundersOf(id: EndpointId, members: readonly EndpointId[], settings: Settings): string {
-  const group = readOptions(settings).founders?.find((one) => one.includes(id))
+function initialHistoryText(id: EndpointId, members: readonly EndpointId[], settings: Settings): string {
+  const group = parseDynamoOptions(settings).founders?.find((candidate) => candidate.includes(id))
   return (group ?? members).join(' ')
 }
 
-const MOST_KEPT = 32
-const kept = new Map<string, MapView>()
+const MAX_CACHED_VIEWS = 32
+const viewCache = new Map<string, RingView>()
 
-/** A prediction is made four times a second, and the map changes seldom: the last few views are kept. */
-export function mapView(history: string, settings: Settings): MapView {
-  const { strategy, partitions, tokens, n, racks } = readOptions(settings)
-  const name = JSON.stringify([strategy, partitions, tokens, n, [...racks], history])
-  const known = kept.get(name)
-  if (known !== undefined) return known
-  const made = viewOf(ringFrom(readHistory(history), settings))
-  if (kept.size >= MOST_KEPT) kept.clear()
-  kept.set(name, made)
-  return made
+/** Builds a ring view, with a small cache: health is predicted four times a second, and membership rarely changes. */
+export function cachedRingViewOf(history: string, settings: Settings): RingView {
+  const { strategy, partitions, tokens, n, racks } = parseDynamoOptions(settings)
+  const cacheKey = JSON.stringify([strategy, partitions, tokens, n, [...racks], history])
+  const existing = viewCache.get(cacheKey)
+  if (existing !== undefined) return existing
+  const view = groupPartitions(cachedRingOf(parseMembershipHistory(history), settings))
+  if (viewCache.size >= MAX_CACHED_VIEWS) viewCache.clear()
+  viewCache.set(cacheKey, view)
+  return view
 }
 
-function viewOf(ring: WholeRing): MapView {
-  const groups = new Map<string, { homes: readonly EndpointId[]; names: string[] }>()
+function groupPartitions(ring: PartitionedRing): RingView {
+  const groups = new Map<string, { replicas: readonly EndpointId[]; names: string[] }>()
   for (let partition = 0; partition < ring.partitions; partition++) {
-    const homes = ring.homes(partition)
-    const group = [...homes].sort().join()
-    const known = groups.get(group)
-    if (known === undefined) groups.set(group, { homes, names: [ring.nameOf(partition)] })
-    else known.names.push(ring.nameOf(partition))
+    const replicas = ring.replicasOf(partition)
+    const group = [...replicas].sort().join()
+    const existing = groups.get(group)
+    if (existing === undefined) groups.set(group, { replicas, names: [ring.nameOf(partition)] })
+    else existing.names.push(ring.nameOf(partition))
   }
   return { ring, groups: [...groups.values()] }
 }

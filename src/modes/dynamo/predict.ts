@@ -1,35 +1,33 @@
 /**
- * What the faults in force mean for a Dynamo cluster: predicted health, for each partition and each live coordinator, the worst shown
- * with how many.
- *
- * healthy: all N homes linked with the coordinator. degraded: R and W can be met, with at least one home. unhealthy: they cannot, or
- * only by stand-ins, which answer but have not the data. A strict quorum counts homes alone, and so does W without hinted handoff. A read
- * does not count a home that came back empty before others have filled it, nor does a strict write before others have told it their map:
- * while one of them is away that may last. Where clients go through a load balancer they reach nobody without it, and whom it does not
- * reach they do not.
+ * Predicts a Dynamo cluster's health from the active faults, for each partition and live coordinator, and reports the worst case.
+ * - healthy: the coordinator reaches all N replicas.
+ * - degraded: R and W can be met, with at least one replica.
+ * - unhealthy: R or W cannot be met, or only by fallback nodes that lack the data.
+ * Only replicas count in a strict quorum, and in W without hinted handoff. A replica that came back empty does not count until others have
+ * refilled it (reads) or confirmed its map (strict writes). With a load balancer, clients reach only the nodes that it reaches.
  */
 import type { EndpointId } from '../../machine/contract.ts'
-import { some } from '../../machine/ids.ts'
+import { abbreviateIds } from '../../machine/ids.ts'
 import type { FaultView, HealthState, PredictedHealth } from '../mode.ts'
-import { canLose } from '../spare.ts'
-import { BALANCER } from './client-route.ts'
-import { type MapView, mapsOf } from './predict-maps.ts'
-import { type DynamoOptions, readOptions } from './settings.ts'
-import { statusOf, whoCounts } from './status.ts'
+import { formatFaultTolerance } from '../spare.ts'
+import { LOAD_BALANCER_ID } from './client-route.ts'
+import { type RingView, ringViewsOf } from './predict-maps.ts'
+import { type DynamoOptions, parseDynamoOptions } from './settings.ts'
+import { affectedQuorumLabel, asDynamoStatus } from './status.ts'
 
-/** A live member, the ring as it sees it, and whom it reaches of that ring (itself too). */
+/** A live member, with its view of the ring and the members that it reaches (including itself). */
 interface Coordinator {
   readonly id: EndpointId
-  readonly map: MapView
+  readonly map: RingView
   readonly reach: ReadonlySet<EndpointId>
-  /** Of those, the ones that do not count in all reads and strict writes yet. */
+  /** The reachable members that do not yet count towards all quorums. */
   readonly refilling: readonly EndpointId[]
 }
 
-type Fate = 'healthy' | 'lacking' | 'uncounted' | 'no-data' | 'unreachable'
+type PartitionHealth = 'healthy' | 'lacking' | 'uncounted' | 'no-data' | 'unreachable'
 
-const WORST_FIRST: readonly Fate[] = ['unreachable', 'no-data', 'uncounted', 'lacking', 'healthy']
-const STATES: Readonly<Record<Fate, HealthState>> = {
+const WORST_FIRST: readonly PartitionHealth[] = ['unreachable', 'no-data', 'uncounted', 'lacking', 'healthy']
+const STATES: Readonly<Record<PartitionHealth, HealthState>> = {
   healthy: 'healthy',
   lacking: 'degraded',
   uncounted: 'unhealthy',
@@ -37,26 +35,26 @@ const STATES: Readonly<Record<Fate, HealthState>> = {
   unreachable: 'unhealthy',
 }
 
-export function predict(view: FaultView): PredictedHealth {
-  const options = readOptions(view.settings)
+export function predictDynamoHealth(view: FaultView): PredictedHealth {
+  const options = parseDynamoOptions(view.settings)
   const links = linksOf(view)
-  const maps = mapsOf(view)
-  const refilling = view.nodes.flatMap(({ id, status }) => (view.up(id) && (statusOf(status)?.uncounted ?? 0) > 0 ? [id] : []))
+  const maps = ringViewsOf(view)
+  const refilling = view.nodes.flatMap(({ id, status }) => (view.isUp(id) && (asDynamoStatus(status)?.uncounted ?? 0) > 0 ? [id] : []))
   const coordinators = [...links].flatMap(([id, linked]): Coordinator[] => {
     const map = maps.get(id)
     if (map === undefined || !map.ring.members.includes(id)) return []
     const reach = new Set(map.ring.members.filter((member) => linked.has(member)))
-    return [{ id, map, reach, refilling: refilling.filter((home) => reach.has(home)) }]
+    return [{ id, map, reach, refilling: refilling.filter((replica) => reach.has(replica)) }]
   })
-  // In which partitions it does not count only the home itself knows.
-  const uncertain = view.bent || refilling.length > 0 || !isTransitive(links)
+  // A refill makes the prediction uncertain, because only the refilling node knows which partitions are affected.
+  const uncertain = view.isImpaired || refilling.length > 0 || !isTransitive(links)
   const [balancer] = view.helpersDown
   if (balancer !== undefined) return { state: 'unhealthy', uncertain, spare: 0, why: `the load balancer ${balancer} is down` }
   if (coordinators.length === 0) return { state: 'unhealthy', uncertain, spare: 0, why: 'no node of the ring is up' }
-  const doors = options.coordination === 'client' ? coordinators : coordinators.filter(({ id }) => view.linked(BALANCER, id))
-  if (doors.length === 0)
-    return { state: 'unhealthy', uncertain, spare: 0, why: `the load balancer ${BALANCER} reaches no node of the ring` }
-  const { worst, partitions, by, othersServe, spare: nodes } = worstOf(coordinators, options)
+  const entryNodes = options.coordination === 'client' ? coordinators : coordinators.filter(({ id }) => view.isLinked(LOAD_BALANCER_ID, id))
+  if (entryNodes.length === 0)
+    return { state: 'unhealthy', uncertain, spare: 0, why: `the load balancer ${LOAD_BALANCER_ID} reaches no node of the ring` }
+  const { worst, partitions, by, othersServe, spare: nodes } = worstCaseOf(coordinators, options)
   if (worst === 'uncounted')
     return {
       state: 'unhealthy',
@@ -64,59 +62,59 @@ export function predict(view: FaultView): PredictedHealth {
       spare: 0,
       why: whyUncounted(
         coordinators.filter(({ id }) => by.includes(id)),
-        whoCounts(view.settings),
+        affectedQuorumLabel(view.settings),
       ),
     }
-  const spare = Math.min(nodes, doors.length - 1)
-  const all = doors.length === coordinators.length
-  const words =
+  const spare = Math.min(nodes, entryNodes.length - 1)
+  const all = entryNodes.length === coordinators.length
+  const text =
     all || worst !== 'healthy'
-      ? wordsFor(worst, partitions, viaWords(by, othersServe && worst === 'unreachable'), spare, options.n)
-      : `${BALANCER} reaches ${doors.length} of ${coordinators.length} nodes; ${canLose(spare, 'broken')}`
-  const why = isDiverging(coordinators, links, options) ? `${words}; diverging` : words
+      ? describeHealth(worst, partitions, formatVia(by, othersServe && worst === 'unreachable'), spare, options.n)
+      : `${LOAD_BALANCER_ID} reaches ${entryNodes.length} of ${coordinators.length} nodes; ${formatFaultTolerance(spare, 'broken')}`
+  const why = isDiverging(coordinators, links, options) ? `${text}; diverging` : text
   return { state: STATES[worst], uncertain, spare, why }
 }
 
-/** Whom each node that is up is linked with, both ways; itself too. */
+/** Returns, for each live node, the nodes with which it has a link in both directions, including itself. */
 function linksOf(view: FaultView): ReadonlyMap<EndpointId, ReadonlySet<EndpointId>> {
-  const up = view.members.filter((id) => view.up(id))
-  return new Map(up.map((a) => [a, new Set(up.filter((b) => a === b || view.linked(a, b)))]))
+  const up = view.members.filter((id) => view.isUp(id))
+  return new Map(up.map((a) => [a, new Set(up.filter((b) => a === b || view.isLinked(a, b)))]))
 }
 
-/** Whether those that one node sees all see the same nodes: else it depends on who coordinates, and on what was noticed when. */
+/** Whether connectivity splits the nodes into cliques. If not, the outcome depends on the coordinator and on timing. */
 function isTransitive(links: ReadonlyMap<EndpointId, ReadonlySet<EndpointId>>): boolean {
-  const circle = new Map([...links].map(([id, linked]) => [id, [...linked].join()]))
-  return [...links].every(([id, linked]) => [...linked].every((other) => circle.get(other) === circle.get(id)))
+  const neighbourSets = new Map([...links].map(([id, linked]) => [id, [...linked].join()]))
+  return [...links].every(([id, linked]) => [...linked].every((other) => neighbourSets.get(other) === neighbourSets.get(id)))
 }
 
-interface Worst {
-  readonly worst: Fate
-  /** `7 of 64 partitions`, and the coordinators through which they fare so. */
+interface WorstCase {
+  readonly worst: PartitionHealth
+  /** The affected partitions as text (`7 of 64 partitions`). `by` lists the affected coordinators. */
   readonly partitions: string
   readonly by: readonly EndpointId[]
-  /** There are other coordinators, and each of them serves every partition. */
+  /** Whether other coordinators exist and all of them serve every partition. */
   readonly othersServe: boolean
   readonly spare: number
 }
 
-function worstOf(coordinators: readonly Coordinator[], options: DynamoOptions): Worst {
-  const found = new Map<Fate, { readonly names: Set<string>; readonly by: Set<EndpointId> }>()
-  // When all are gone it is unhealthy, whatever else holds.
+function worstCaseOf(coordinators: readonly Coordinator[], options: DynamoOptions): WorstCase {
+  const found = new Map<PartitionHealth, { readonly names: Set<string>; readonly by: Set<EndpointId> }>()
+  // Losing all coordinators is always unhealthy, which bounds the fault tolerance.
   let spare = coordinators.length - 1
   for (const coordinator of coordinators) {
-    for (const { homes, names } of coordinator.map.groups) {
-      const { fate, more } = fateOf(coordinator, homes, options)
-      spare = Math.min(spare, more)
-      const known = found.get(fate) ?? { names: new Set(), by: new Set() }
-      found.set(fate, known)
-      for (const name of names) known.names.add(name)
-      known.by.add(coordinator.id)
+    for (const { replicas, names } of coordinator.map.groups) {
+      const { health, tolerance } = partitionHealthOf(coordinator, replicas, options)
+      spare = Math.min(spare, tolerance)
+      const entry = found.get(health) ?? { names: new Set(), by: new Set() }
+      found.set(health, entry)
+      for (const name of names) entry.names.add(name)
+      entry.by.add(coordinator.id)
     }
   }
-  const worst = WORST_FIRST.find((fate) => found.has(fate)) ?? 'unreachable'
+  const worst = WORST_FIRST.find((health) => found.has(health)) ?? 'unreachable'
   const { names, by } = found.get(worst) ?? { names: new Set(), by: new Set<EndpointId>() }
   const all = new Set([...found.values()].flatMap((each) => [...each.names])).size
-  const failing = new Set([...found].flatMap(([fate, known]) => (STATES[fate] === 'unhealthy' ? [...known.by] : [])))
+  const failing = new Set([...found].flatMap(([health, entry]) => (STATES[health] === 'unhealthy' ? [...entry.by] : [])))
   const othersServe = failing.size === by.size && by.size < coordinators.length
   return {
     worst,
@@ -127,53 +125,61 @@ function worstOf(coordinators: readonly Coordinator[], options: DynamoOptions): 
   }
 }
 
-/** How a request for these homes fares through this node, and how many more may fail, in the worst choice, before that is unhealthy. */
-function fateOf({ id, reach, refilling }: Coordinator, homes: readonly EndpointId[], options: DynamoOptions): { fate: Fate; more: number } {
+/**
+ * Returns the health of a replica set through this coordinator, and how many more nodes may fail in the worst case before it is unhealthy.
+ */
+function partitionHealthOf(
+  { id, reach, refilling }: Coordinator,
+  replicas: readonly EndpointId[],
+  options: DynamoOptions,
+): { health: PartitionHealth; tolerance: number } {
   const { n, r, w, quorum } = options
-  const reached = homes.filter((home) => reach.has(home)).length
-  const isHome = homes.includes(id)
-  // Nobody asks a dead coordinator: its own copy and its own vote are always there.
-  const spareOf = (needed: number, onlyHomes: boolean): number => {
-    const counting = onlyHomes ? reached : reach.size
+  const reached = replicas.filter((replica) => reach.has(replica)).length
+  const isReplica = replicas.includes(id)
+  // The coordinator is alive by assumption, so its own copy and vote cannot be lost.
+  const spareOf = (needed: number, onlyReplicas: boolean): number => {
+    const counting = onlyReplicas ? reached : reach.size
     if (Math.min(n, counting) < needed) return -1
-    return needed === 1 && (!onlyHomes || isHome) ? Number.POSITIVE_INFINITY : counting - needed
+    return needed === 1 && (!onlyReplicas || isReplica) ? Number.POSITIVE_INFINITY : counting - needed
   }
-  const votes = Math.min(spareOf(r, quorum === 'strict'), spareOf(w, writesNeedHomes(options)))
-  if (votes < 0) return { fate: 'unreachable', more: 0 }
-  if (reached === 0) return { fate: 'no-data', more: 0 }
-  // With all homes there it has its copies in a moment. A sloppy read counts it once it has met one other.
-  const counting = reached - refilling.filter((home) => homes.includes(home)).length
-  if (reached < homes.length && counting < (quorum === 'strict' ? Math.max(r, w) : 1)) return { fate: 'uncounted', more: 0 }
-  const more = Math.min(votes, isHome ? Number.POSITIVE_INFINITY : reached - 1)
-  return { fate: reached === n ? 'healthy' : 'lacking', more }
+  const quorumMargin = Math.min(spareOf(r, quorum === 'strict'), spareOf(w, writesNeedReplicas(options)))
+  if (quorumMargin < 0) return { health: 'unreachable', tolerance: 0 }
+  if (reached === 0) return { health: 'no-data', tolerance: 0 }
+  // If all replicas are reachable, a refill finishes quickly. A sloppy read counts the refilling replica after it has merged one other.
+  const counting = reached - refilling.filter((replica) => replicas.includes(replica)).length
+  if (reached < replicas.length && counting < (quorum === 'strict' ? Math.max(r, w) : 1)) return { health: 'uncounted', tolerance: 0 }
+  const tolerance = Math.min(quorumMargin, isReplica ? Number.POSITIVE_INFINITY : reached - 1)
+  return { health: reached === n ? 'healthy' : 'lacking', tolerance }
 }
 
-/** No stand-in counts, or none would keep a write. */
-function writesNeedHomes({ quorum, hintedHandoff }: DynamoOptions): boolean {
+/** Whether fallback nodes cannot count towards W: with a strict quorum, or without hinted handoff. */
+function writesNeedReplicas({ quorum, hintedHandoff }: DynamoOptions): boolean {
   return quorum === 'strict' || !hintedHandoff
 }
 
-/** What an empty home lacks comes with those who are away. */
+/** Explains that the empty replicas cannot be refilled while their sources are unreachable. */
 function whyUncounted(coordinators: readonly Coordinator[], counting: string): string {
   const empty = new Set(coordinators.flatMap(({ refilling }) => refilling))
-  const away = new Set(coordinators.flatMap(({ map, reach }) => map.ring.members.filter((id) => !reach.has(id))))
-  return `${counting} do not count ${some([...empty])} without ${some([...away])}`
+  const unreachable = new Set(coordinators.flatMap(({ map, reach }) => map.ring.members.filter((id) => !reach.has(id))))
+  return `${counting} do not count ${abbreviateIds([...empty])} without ${abbreviateIds([...unreachable])}`
 }
 
-/** The prediction is about the worst coordinator. Where others serve, `degraded` is observed, and "only" says why the two differ. */
-function viaWords(by: readonly EndpointId[], only: boolean): string {
+/**
+ * The prediction is for the worst coordinator. If others still serve, the probe observes `degraded`, and "only" explains the difference.
+ */
+function formatVia(by: readonly EndpointId[], only: boolean): string {
   return `${only ? 'only ' : ''}via ${by.length <= 2 ? by.join(' ') : `${by.length} nodes`}`
 }
 
-/** Nine words at most, and `diverging` may follow. */
-function wordsFor(fate: Exclude<Fate, 'uncounted'>, partitions: string, via: string, spare: number, n: number): string {
-  switch (fate) {
+/** Returns at most nine words, to leave room for the suffix `diverging`. */
+function describeHealth(health: Exclude<PartitionHealth, 'uncounted'>, partitions: string, via: string, spare: number, n: number): string {
+  switch (health) {
     case 'healthy':
       return n === 1
-        ? `every partition's home linked; ${canLose(spare, 'whole')}`
-        : `all ${n} homes linked everywhere; ${canLose(spare, 'whole')}`
+        ? `every partition's home linked; ${formatFaultTolerance(spare, 'whole')}`
+        : `all ${n} homes linked everywhere; ${formatFaultTolerance(spare, 'whole')}`
     case 'lacking':
-      return `${partitions} lack copies; ${canLose(spare, 'broken')}`
+      return `${partitions} lack copies; ${formatFaultTolerance(spare, 'broken')}`
     case 'no-data':
       return `${partitions} without data ${via}`
     case 'unreachable':
@@ -181,7 +187,7 @@ function wordsFor(fate: Exclude<Fate, 'uncounted'>, partitions: string, via: str
   }
 }
 
-/** Whether two coordinators can write the same partition without seeing each other: over no link, or on no map. */
+/** Whether two coordinators can write the same partition without seeing each other, for lack of a link or of a shared ring. */
 function isDiverging(
   coordinators: readonly Coordinator[],
   links: ReadonlyMap<EndpointId, ReadonlySet<EndpointId>>,
@@ -189,10 +195,10 @@ function isDiverging(
 ): boolean {
   const sees = (a: Coordinator, b: Coordinator): boolean => links.get(a.id)?.has(b.id) === true && a.map.ring.members.includes(b.id)
   const writable = new Map<Coordinator, ReadonlySet<string>>()
-  const writes = (one: Coordinator): ReadonlySet<string> => {
-    const known = writable.get(one) ?? writableBy(one, options)
-    writable.set(one, known)
-    return known
+  const writes = (coordinator: Coordinator): ReadonlySet<string> => {
+    const entry = writable.get(coordinator) ?? writableBy(coordinator, options)
+    writable.set(coordinator, entry)
+    return entry
   }
   return coordinators.some((a, i) =>
     coordinators.slice(i + 1).some((b) => !(sees(a, b) && sees(b, a)) && [...writes(a)].some((name) => writes(b).has(name))),
@@ -200,7 +206,7 @@ function isDiverging(
 }
 
 function writableBy({ map, reach }: Coordinator, options: DynamoOptions): ReadonlySet<string> {
-  const counts = (homes: readonly EndpointId[]): number =>
-    writesNeedHomes(options) ? homes.filter((home) => reach.has(home)).length : Math.min(options.n, reach.size)
-  return new Set(map.groups.flatMap(({ homes, names }) => (counts(homes) >= options.w ? names : [])))
+  const counts = (replicas: readonly EndpointId[]): number =>
+    writesNeedReplicas(options) ? replicas.filter((replica) => reach.has(replica)).length : Math.min(options.n, reach.size)
+  return new Set(map.groups.flatMap(({ replicas, names }) => (counts(replicas) >= options.w ? names : [])))
 }

@@ -1,32 +1,36 @@
-/** The lab's questions to nodes, page by page, and their answers checked: a node may be of any make, or dying. */
+/** The lab's paginated `inspect` queries to Dynamo nodes. Replies are checked, because a node may be faulty or shutting down. */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { ClusterPort } from '../mode.ts'
-import type { ChildrenAnswer, DigestsAnswer, HealedAnswer, RootsAnswer } from './status.ts'
+import type { ClusterInspector } from '../mode.ts'
+import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage, RepairsPage } from './status.ts'
 
-/** More pages than this are asked of nobody. */
-const MOST_PAGES = 10_000
+const MAX_PAGES = 10_000
 
-export type Root = RootsAnswer['roots'][number]
-export type Entry = DigestsAnswer['entries'][number]
-export type Repair = HealedAnswer['healed'][number]
+export type PartitionRoot = MerkleRootsPage['roots'][number]
+export type DigestEntry = DigestsPage['entries'][number]
+export type RepairReport = RepairsPage['healed'][number]
 
-async function ask(port: ClusterPort, node: EndpointId, about: string, args: Readonly<Record<string, string>>): Promise<object | null> {
-  const answer = await port.inspect(node, { what: 'mode', about, args })
-  return typeof answer === 'object' && answer !== null ? answer : null
+async function query(
+  port: ClusterInspector,
+  node: EndpointId,
+  about: string,
+  args: Readonly<Record<string, string>>,
+): Promise<object | null> {
+  const reply = await port.inspect(node, { what: 'mode', about, args })
+  return typeof reply === 'object' && reply !== null ? reply : null
 }
 
-/** All roots of a node, null if it does not answer; `mapDigest` null if its map changed meanwhile. */
-export async function askRoots(
-  port: ClusterPort,
+/** Returns all Merkle roots of a node, or null if it does not reply. `mapDigest` is null if its ring changed between pages. */
+export async function fetchMerkleRoots(
+  port: ClusterInspector,
   node: EndpointId,
-): Promise<{ readonly mapDigest: string | null; readonly roots: readonly Root[] } | null> {
-  const roots: Root[] = []
+): Promise<{ readonly mapDigest: string | null; readonly roots: readonly PartitionRoot[] } | null> {
+  const roots: PartitionRoot[] = []
   let mapDigest: string | null = null
   let partition: number | null = 0
-  for (let page = 0; page < MOST_PAGES && partition !== null; page++) {
-    const answer: object | null = await ask(port, node, 'roots', { partition: String(partition) })
-    if (answer === null || !('roots' in answer)) return null
-    const { mapDigest: now, roots: found, next } = answer as RootsAnswer
+  for (let page = 0; page < MAX_PAGES && partition !== null; page++) {
+    const reply: object | null = await query(port, node, 'roots', { partition: String(partition) })
+    if (reply === null || !('roots' in reply)) return null
+    const { mapDigest: now, roots: found, next } = reply as MerkleRootsPage
     mapDigest = page === 0 || now === mapDigest ? now : null
     roots.push(...found)
     partition = next
@@ -34,15 +38,15 @@ export async function askRoots(
   return { mapDigest, roots }
 }
 
-/** Every copy that a node keeps, as partition, key and digest; null if it does not answer. */
-export async function askDigests(port: ClusterPort, node: EndpointId): Promise<readonly Entry[] | null> {
-  const entries: Entry[] = []
-  let next: DigestsAnswer['next'] = { partition: 0, after: '' }
+/** Returns the partition, key and digest of every copy on a node, or null if it does not reply. */
+export async function fetchDigests(port: ClusterInspector, node: EndpointId): Promise<readonly DigestEntry[] | null> {
+  const entries: DigestEntry[] = []
+  let next: DigestsPage['next'] = { partition: 0, after: '' }
   let args: Readonly<Record<string, string>> = {}
-  for (let page = 0; page < MOST_PAGES && next !== null; page++) {
-    const answer: object | null = await ask(port, node, 'digests', args)
-    if (answer === null || !('entries' in answer)) return null
-    const found = answer as DigestsAnswer
+  for (let page = 0; page < MAX_PAGES && next !== null; page++) {
+    const reply: object | null = await query(port, node, 'digests', args)
+    if (reply === null || !('entries' in reply)) return null
+    const found = reply as DigestsPage
     entries.push(...found.entries)
     next = found.next
     if (next !== null) args = { partition: String(next.partition), after: next.after }
@@ -50,25 +54,25 @@ export async function askDigests(port: ClusterPort, node: EndpointId): Promise<r
   return entries
 }
 
-/** Every key that any node keeps. */
-export async function askKeys(port: ClusterPort): Promise<readonly string[]> {
-  const copies = await Promise.all(port.nodes().map(({ id }) => askDigests(port, id)))
+/** Returns every key that any node stores. */
+export async function fetchAllKeys(port: ClusterInspector): Promise<readonly string[]> {
+  const copies = await Promise.all(port.nodes().map(({ id }) => fetchDigests(port, id)))
   return [...new Set(copies.flatMap((entries) => (entries ?? []).map(([, key]) => key)))]
 }
 
-/** As many of the paths as fitted into the answer; null if there is none. */
-export async function askChildren(
-  port: ClusterPort,
+/** Returns the results for as many of the paths as fit into one reply, or null if the node does not reply. */
+export async function fetchMerkleChildren(
+  port: ClusterInspector,
   node: EndpointId,
   partition: number,
   paths: readonly string[],
-): Promise<ChildrenAnswer['answers'] | null> {
-  const answer = await ask(port, node, 'children', { partition: String(partition), paths: paths.join() })
-  return answer !== null && 'answers' in answer ? (answer as ChildrenAnswer).answers : null
+): Promise<MerkleChildrenPage['answers'] | null> {
+  const reply = await query(port, node, 'children', { partition: String(partition), paths: paths.join() })
+  return reply !== null && 'answers' in reply ? (reply as MerkleChildrenPage).answers : null
 }
 
-/** The newest repairs that a node remembers, of one key or of all, newest last; null if it does not answer. */
-export async function askHealed(port: ClusterPort, node: EndpointId, key: string | null): Promise<readonly Repair[] | null> {
-  const answer = await ask(port, node, 'healed', key === null ? {} : { key })
-  return answer !== null && 'healed' in answer ? (answer as HealedAnswer).healed : null
+/** Returns a node's recent repairs of one key or of all keys, newest last, or null if it does not reply. */
+export async function fetchRepairs(port: ClusterInspector, node: EndpointId, key: string | null): Promise<readonly RepairReport[] | null> {
+  const reply = await query(port, node, 'healed', key === null ? {} : { key })
+  return reply !== null && 'healed' in reply ? (reply as RepairsPage).healed : null
 }

@@ -1,243 +1,247 @@
 /**
- * Tombstones go when nobody can bring back what they cover (§2.5 of every store that deletes): old enough, the same at every home, and
- * nothing of the key with anybody else, hints included. One home asks all, then tells all; it drops its own last.
+ * Garbage collection of tombstones. A tombstone is purged only when the deleted value cannot return: it is past the grace period, every
+ * replica has it, and no other node holds the key, even as a hint. One replica collects votes from all members, tells them to purge, and
+ * purges last.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import { readKey, readList, readOneOf, readPair, readText } from '../shape.ts'
-import { longestPursuitUs } from './coordinator/pursue.ts'
-import type { Answer, Body, House } from './house.ts'
-import { serveNodes } from './nodes-only.ts'
-import type { Part } from './parts.ts'
+import { maxReplicationUs } from './coordinator/pursue.ts'
+import type { MessageBody, NodeContext, Respond } from './house.ts'
+import { servePeers } from './nodes-only.ts'
+import type { NodeComponent } from './parts.ts'
 import { situations } from './situations.ts'
-import { isDeleted, isReapable } from './tombstones.ts'
+import { isDeleted, isPurgeable } from './tombstones.ts'
 
-/** Keys looked at in one turn, and reaped together. */
-const LOOKED_AT = 2_000
-const MOST_AT_ONCE = 100
-const MOST_LOOKS_A_GRACE = 8
-const LEAST_LOOK_US = 100_000
-const MOST_LOOK_US = 1_000_000
-const PATIENCE_US = 2_000_000
-/** Later homes wait so much of the grace longer, for the first is expected to do it. */
-const TURN = 0.5
-/** Tombstones watched; more wait. */
-const MOST_WATCHED = 50_000
+const KEYS_PER_SCAN = 2_000
+const MAX_BATCH_KEYS = 100
+const SCANS_PER_GRACE = 8
+const MIN_SCAN_INTERVAL_US = 100_000
+const MAX_SCAN_INTERVAL_US = 1_000_000
+const TIMEOUT_US = 2_000_000
+/**
+ * Each further replica in the preference list waits this fraction of the grace period longer, so that normally the first one does the work.
+ */
+const STAGGER_FRACTION = 0.5
+/** Maximum number of tombstones tracked at once. The rest are picked up later. */
+const MAX_WATCHED = 50_000
 
-/** What a member says of a key: the same tombstone (or it reaped that already); nothing of it; or something that must be settled first. */
-const WORDS = ['same', 'none', 'wait'] as const
-type Word = (typeof WORDS)[number]
+/**
+ * A member's vote on a purge. `same`: it has or has purged this tombstone. `none`: it has nothing of the key. `wait`: it holds other data.
+ */
+const VOTES = ['same', 'none', 'wait'] as const
+type Vote = (typeof VOTES)[number]
 
-type Named = readonly [key: string, digest: string]
+type KeyDigest = readonly [key: string, digest: string]
 
-export function createReaper(house: House): Part {
-  return new Reaper(house)
+export function createTombstoneCollector(ctx: NodeContext): NodeComponent {
+  return new TombstoneCollector(ctx)
 }
 
-export class Reaper implements Part {
-  readonly #house: House
-  /** Tombstones seen here, with their digest and since when: a clock that was set does not make them older. */
+export class TombstoneCollector implements NodeComponent {
+  readonly #ctx: NodeContext
+  /** The tracked tombstones. Their age is measured on the monotonic clock, so that a wall clock jump cannot age them. */
   readonly #watched = new Map<string, { readonly digest: string; readonly sinceUs: number; notBeforeUs: number }>()
   #cursor: string[] = []
-  #underWay = false
+  #isCollecting = false
 
-  constructor(house: House) {
-    this.#house = house
-    serveNodes(house, 'reap-ask', (_from, body, answer) => this.#say(body, answer))
-    serveNodes(house, 'reap', (_from, body, answer) => this.#reap(body, answer))
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    servePeers(ctx, 'reap-ask', (_from, body, reply) => this.#onVoteRequest(body, reply))
+    servePeers(ctx, 'reap', (_from, body, reply) => this.#onPurgeRequest(body, reply))
   }
 
   begin(): void {
-    this.#wait()
+    this.#scheduleScan()
   }
 
-  #wait(): void {
-    const every = Math.min(MOST_LOOK_US, Math.max(LEAST_LOOK_US, this.#house.options.graceUs / MOST_LOOKS_A_GRACE))
-    this.#house.after(every, () => {
-      this.#wait()
-      this.#look()
+  #scheduleScan(): void {
+    const intervalUs = Math.min(MAX_SCAN_INTERVAL_US, Math.max(MIN_SCAN_INTERVAL_US, this.#ctx.options.graceUs / SCANS_PER_GRACE))
+    this.#ctx.after(intervalUs, () => {
+      this.#scheduleScan()
+      this.#scan()
     })
   }
 
-  /** The next keys of all that are here. */
-  #look(): void {
-    const { copies, membership } = this.#house
-    if (this.#underWay || !membership.isMember) return
+  /** Scans the next slice of the stored keys for tombstones that are due. */
+  #scan(): void {
+    const { copies, membership } = this.#ctx
+    if (this.#isCollecting || !membership.isMember) return
     if (this.#cursor.length === 0) {
       this.#cursor = copies.partitions().flatMap((partition) => [...copies.keysIn(partition)])
       for (const key of this.#watched.keys()) if (copies.get(key) === null) this.#watched.delete(key)
     }
-    const due = this.#cursor.splice(-LOOKED_AT).filter((key) => this.#isDue(key))
-    if (this.#house.bug === 'no-grace') for (const key of due) copies.drop(key)
-    else this.#work(due)
+    const due = this.#cursor.splice(-KEYS_PER_SCAN).filter((key) => this.#isDue(key))
+    if (this.#ctx.bug === 'no-grace') for (const key of due) copies.drop(key)
+    else this.#collect(due)
   }
 
-  /** Some at a time, until none is left. */
-  #work(due: readonly string[]): void {
-    const admitted = due.length === 0 ? 0 : this.#house.admission.admit(Math.min(due.length, MOST_AT_ONCE))
+  /** Collects the due tombstones batch by batch. */
+  #collect(due: readonly string[]): void {
+    const admitted = due.length === 0 ? 0 : this.#ctx.admission.admit(Math.min(due.length, MAX_BATCH_KEYS))
     const keys = due.slice(0, admitted)
-    // Until all can be asked nothing goes.
-    this.#underWay = keys.length > 0 && this.#house.membership.peers.every((peer) => this.#house.detector.isUp(peer))
-    if (!this.#underWay) return
-    const named = keys.flatMap((key): readonly Named[] => (this.#isDeleted(key) ? [[key, this.#digestOf(key) ?? '']] : []))
-    this.#ask(named, () => this.#work(due.slice(admitted)))
+    // A purge needs the vote of every member, so do not start while one is down.
+    this.#isCollecting = keys.length > 0 && this.#ctx.membership.peers.every((peer) => this.#ctx.detector.isUp(peer))
+    if (!this.#isCollecting) return
+    const tombstones = keys.flatMap((key): readonly KeyDigest[] => (this.#isDeleted(key) ? [[key, this.#digestOf(key) ?? '']] : []))
+    this.#requestVotes(tombstones, () => this.#collect(due.slice(admitted)))
   }
 
   #isDue(key: string): boolean {
-    const { copies, nowUs, wallMs, options, bug } = this.#house
+    const { copies, nowUs, wallMs, options, bug } = this.#ctx
     const copy = copies.get(key)
     if (copy === null || !isDeleted(copy)) {
       this.#watched.delete(key)
       return false
     }
     if (bug === 'no-grace') return true
-    const turn = this.#turnOf(key)
-    if (turn < 0) return false
-    const digest = this.#house.versioning.digest(copy)
+    const rank = this.#replicaRankOf(key)
+    if (rank < 0) return false
+    const digest = this.#ctx.versioning.digest(copy)
     const watched = this.#watched.get(key)
     if (watched?.digest !== digest) {
-      if (watched !== undefined || this.#watched.size < MOST_WATCHED) this.#watched.set(key, { digest, sinceUs: nowUs, notBeforeUs: 0 })
+      if (watched !== undefined || this.#watched.size < MAX_WATCHED) this.#watched.set(key, { digest, sinceUs: nowUs, notBeforeUs: 0 })
       return false
     }
-    // A write that the tombstone covers may still be on its way to somebody (seed 644): it must not find the tombstone gone.
-    const waitUs = Math.max(options.graceUs, longestPursuitUs(options.detectorUs)) + options.graceUs * TURN * turn
-    return isReapable(copy, wallMs, options.graceUs) && nowUs - watched.sinceUs >= waitUs && nowUs >= watched.notBeforeUs
+    // A write that the tombstone supersedes may still be in flight to some node, and the tombstone must outlast it.
+    const waitUs = Math.max(options.graceUs, maxReplicationUs(options.detectorUs)) + options.graceUs * STAGGER_FRACTION * rank
+    return isPurgeable(copy, wallMs, options.graceUs) && nowUs - watched.sinceUs >= waitUs && nowUs >= watched.notBeforeUs
   }
 
-  /** Which home of the key this node is, from 0; below 0: none, or one that has not received it whole. */
-  #turnOf(key: string): number {
-    const { membership, transfers, id } = this.#house
+  /** Returns this node's index among the key's replicas, or -1 if it is not a replica or its partition is incomplete. */
+  #replicaRankOf(key: string): number {
+    const { membership, transfers, id } = this.#ctx
     const partition = membership.ring.partitionOf(key)
-    return transfers.arriving(partition) === null ? membership.ring.homes(partition).indexOf(id) : -1
+    return transfers.substitutesFor(partition) === null ? membership.ring.replicasOf(partition).indexOf(id) : -1
   }
 
-  // -- asking all
+  // -- collecting votes
 
-  #ask(due: readonly Named[], then: () => void): void {
-    const { membership, options } = this.#house
+  #requestVotes(due: readonly KeyDigest[], then: () => void): void {
+    const { membership, options } = this.#ctx
     const { peers, ring } = membership
     for (const [key] of due) {
       const watched = this.#watched.get(key)
-      if (watched !== undefined) watched.notBeforeUs = this.#house.nowUs + options.graceUs * TURN
+      if (watched !== undefined) watched.notBeforeUs = this.#ctx.nowUs + options.graceUs * STAGGER_FRACTION
     }
     reached(situations.reapStarted)
-    const said = new Map<EndpointId, readonly Word[]>()
-    let open = peers.length
-    if (open === 0) this.#house.after(0, () => this.#judge(due, said, ring.digest, then))
+    const votesByPeer = new Map<EndpointId, readonly Vote[]>()
+    let outstanding = peers.length
+    if (outstanding === 0) this.#ctx.after(0, () => this.#countVotes(due, votesByPeer, ring.digest, then))
     for (const peer of peers) {
-      this.#house.ask(peer, { type: 'reap-ask', map: ring.digest, keys: due }, PATIENCE_US, (answer) => {
-        const words = answer === null ? undefined : readList(answer.words, (word) => readOneOf(word, WORDS), MOST_AT_ONCE)
-        if (words?.length === due.length) said.set(peer, words)
-        if (--open === 0) this.#judge(due, said, ring.digest, then)
+      this.#ctx.call(peer, { type: 'reap-ask', map: ring.digest, keys: due }, TIMEOUT_US, (reply) => {
+        const votes = reply === null ? undefined : readList(reply.words, (vote) => readOneOf(vote, VOTES), MAX_BATCH_KEYS)
+        if (votes?.length === due.length) votesByPeer.set(peer, votes)
+        if (--outstanding === 0) this.#countVotes(due, votesByPeer, ring.digest, then)
       })
     }
   }
 
-  #judge(due: readonly Named[], said: ReadonlyMap<EndpointId, readonly Word[]>, map: string, then: () => void): void {
-    const { membership, hints } = this.#house
+  #countVotes(due: readonly KeyDigest[], votesByPeer: ReadonlyMap<EndpointId, readonly Vote[]>, map: string, then: () => void): void {
+    const { membership, hints } = this.#ctx
     const { ring, peers } = membership
-    if (ring.digest !== map || said.size < peers.length) {
+    if (ring.digest !== map || votesByPeer.size < peers.length) {
       reached(situations.reapPostponed)
-      this.#underWay = false
+      this.#isCollecting = false
       return
     }
-    const going: Named[] = []
+    const approved: KeyDigest[] = []
     for (const [i, [key, digest]] of due.entries()) {
-      if (!this.#isSame(key, digest) || hints.of(key) !== null) continue
-      const homes = ring.homes(ring.partitionOf(key))
-      const words = peers.map((peer) => ({ peer, word: said.get(peer)?.[i] ?? 'wait' }))
-      if (words.some(({ word }) => word === 'wait')) continue
-      const lacking = words.filter(({ peer, word }) => word === 'none' && homes.includes(peer))
-      // A home without it might yet be given something older: first it gets the tombstone, and all are asked again.
-      if (lacking.length > 0) for (const { peer } of lacking) this.#offer(peer, key)
-      else going.push([key, digest])
+      if (!this.#hasTombstone(key, digest) || hints.mergedCopyOf(key) !== null) continue
+      const replicas = ring.replicasOf(ring.partitionOf(key))
+      const votes = peers.map((peer) => ({ peer, word: votesByPeer.get(peer)?.[i] ?? 'wait' }))
+      if (votes.some(({ word: vote }) => vote === 'wait')) continue
+      const lacking = votes.filter(({ peer, word: vote }) => vote === 'none' && replicas.includes(peer))
+      // A replica without the tombstone could still accept an older value. Send it the tombstone now, and vote again later.
+      if (lacking.length > 0) for (const { peer } of lacking) this.#sendTombstone(peer, key)
+      else approved.push([key, digest])
     }
-    if (going.length < due.length) reached(situations.reapPostponed)
-    this.#tellAll(going, then)
+    if (approved.length < due.length) reached(situations.reapPostponed)
+    this.#purgeEverywhere(approved, then)
   }
 
-  #offer(peer: EndpointId, key: string): void {
-    const copy = this.#house.copies.get(key)
-    if (copy !== null) this.#house.ask(peer, { type: 'handoff', items: [[key, copy]] }, PATIENCE_US, () => {})
+  #sendTombstone(peer: EndpointId, key: string): void {
+    const copy = this.#ctx.copies.get(key)
+    if (copy !== null) this.#ctx.call(peer, { type: 'handoff', items: [[key, copy]] }, TIMEOUT_US, () => {})
   }
 
-  #tellAll(going: readonly Named[], then: () => void): void {
-    const { peers } = this.#house.membership
-    let open = going.length === 0 ? 0 : peers.length
-    const own = (): void => {
-      for (const [key, digest] of going) if (this.#isSame(key, digest)) this.#forget(key)
+  #purgeEverywhere(approved: readonly KeyDigest[], then: () => void): void {
+    const { peers } = this.#ctx.membership
+    let outstanding = approved.length === 0 ? 0 : peers.length
+    const purgeLocally = (): void => {
+      for (const [key, digest] of approved) if (this.#hasTombstone(key, digest)) this.#purge(key)
       then()
     }
-    if (open === 0) {
-      this.#house.after(0, own)
+    if (outstanding === 0) {
+      this.#ctx.after(0, purgeLocally)
       return
     }
     for (const peer of peers) {
-      this.#house.ask(peer, { type: 'reap', keys: going }, PATIENCE_US, () => {
-        if (--open === 0) own()
+      this.#ctx.call(peer, { type: 'reap', keys: approved }, TIMEOUT_US, () => {
+        if (--outstanding === 0) purgeLocally()
       })
     }
   }
 
-  // -- answering
+  // -- voting
 
-  #say(body: Body, answer: Answer): void {
-    const keys = readNamed(body.keys)
+  #onVoteRequest(body: MessageBody, reply: Respond): void {
+    const keys = parseKeyDigests(body.keys)
     if (keys === undefined) {
-      this.#house.drop('bad-reap')
+      this.#ctx.drop('bad-reap')
       return
     }
-    const { membership, copies } = this.#house
+    const { membership, copies } = this.#ctx
     const same = body.map === membership.ring.digest
-    const words = keys.map((named) => (same ? this.#wordOn(named) : 'wait'))
-    // The others forget the delete on our word: without power we must not come back with what it replaced.
-    answer({ type: 'reap-said', words }, Math.max(membership.position, copies.flush()))
+    const votes = keys.map((keyDigest) => (same ? this.#voteOn(keyDigest) : 'wait'))
+    // Peers purge on the strength of this vote, so the tombstone must be durable first. Otherwise a power loss could resurrect the value.
+    reply({ type: 'reap-said', words: votes }, Math.max(membership.position, copies.flush()))
   }
 
-  #wordOn([key, digest]: Named): Word {
-    const { copies, hints, versioning } = this.#house
-    if (hints.of(key) !== null) return 'wait'
-    const [own, reaped] = [copies.get(key), copies.reaped(key)]
-    if (own === null) return reaped !== null && versioning.digest(reaped) === digest ? 'same' : 'none'
-    return this.#turnOf(key) >= 0 && versioning.digest(own) === digest ? 'same' : 'wait'
+  #voteOn([key, digest]: KeyDigest): Vote {
+    const { copies, hints, versioning } = this.#ctx
+    if (hints.mergedCopyOf(key) !== null) return 'wait'
+    const [own, purged] = [copies.get(key), copies.purgedTombstoneOf(key)]
+    if (own === null) return purged !== null && versioning.digest(purged) === digest ? 'same' : 'none'
+    return this.#replicaRankOf(key) >= 0 && versioning.digest(own) === digest ? 'same' : 'wait'
   }
 
-  #reap(body: Body, answer: Answer): void {
-    const keys = readNamed(body.keys)
+  #onPurgeRequest(body: MessageBody, reply: Respond): void {
+    const keys = parseKeyDigests(body.keys)
     if (keys === undefined) {
-      this.#house.drop('bad-reap')
+      this.#ctx.drop('bad-reap')
       return
     }
-    for (const [key, digest] of keys) if (this.#isSame(key, digest)) this.#forget(key)
-    answer({ type: 'reaped' })
+    for (const [key, digest] of keys) if (this.#hasTombstone(key, digest)) this.#purge(key)
+    reply({ type: 'reaped' })
   }
 
-  // -- inside
+  // -- internals
 
-  /** Still the tombstone of which it was asked. */
-  #isSame(key: string, digest: string): boolean {
+  /** Whether the key's copy is still the tombstone with this digest. */
+  #hasTombstone(key: string, digest: string): boolean {
     return this.#isDeleted(key) && this.#digestOf(key) === digest
   }
 
   #isDeleted(key: string): boolean {
-    const copy = this.#house.copies.get(key)
+    const copy = this.#ctx.copies.get(key)
     return copy !== null && isDeleted(copy)
   }
 
   #digestOf(key: string): string | null {
-    const copy = this.#house.copies.get(key)
-    return copy === null ? null : this.#house.versioning.digest(copy)
+    const copy = this.#ctx.copies.get(key)
+    return copy === null ? null : this.#ctx.versioning.digest(copy)
   }
 
-  #forget(key: string): void {
+  #purge(key: string): void {
     this.#watched.delete(key)
-    this.#house.copies.reap(key)
+    this.#ctx.copies.purge(key)
     reached(situations.tombstoneReaped)
-    this.#house.count('reaped')
+    this.#ctx.count('reaped')
   }
 }
 
-function readNamed(raw: unknown): readonly Named[] | undefined {
-  return readList(raw, (one) => readPair(one, readKey, (digest) => readText(digest)), MOST_AT_ONCE)
+function parseKeyDigests(raw: unknown): readonly KeyDigest[] | undefined {
+  return readList(raw, (item) => readPair(item, readKey, (digest) => readText(digest)), MAX_BATCH_KEYS)
 }

@@ -1,30 +1,33 @@
-/** Which requests came already: a datagram may come twice, the second time late, and what was refused for certain must not be done after all. */
+/**
+ * Detects duplicate requests. The network may deliver a datagram twice, and a request that was definitely refused must not execute on its
+ * second arrival.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
 
-/** Of the newest requests so many are known; those of some seconds. */
-const MOST_REMEMBERED = 8_192
-/** Longer names are not ours: whoever sends them looks after itself. */
-const LONGEST_NAME = 96
+/** Number of request ids per generation, which covers a few seconds of traffic. */
+const MAX_REMEMBERED = 8_192
+/** Longer ids do not come from this project's clients, and are not deduplicated. */
+const MAX_ID_LENGTH = 96
 
-export class Received {
-  /** By who asked: one name of both would have to be made anew for each request. Two generations: the older one goes when the newer is full. */
+export class DuplicateFilter {
+  /** Request ids by sender, nested to avoid building a combined key per request. The older generation is dropped when the newer is full. */
   #newer = new Map<EndpointId, Set<string>>()
   #older = new Map<EndpointId, Set<string>>()
   #count = 0
 
-  /** Remembers the request. True if it came before. */
-  repeats(from: EndpointId, id: string): boolean {
-    if (id.length > LONGEST_NAME) return false
+  /** Records the request, and returns true if it has been seen before. */
+  isDuplicate(from: EndpointId, id: string): boolean {
+    if (id.length > MAX_ID_LENGTH) return false
     if (this.#newer.get(from)?.has(id) === true || this.#older.get(from)?.has(id) === true) return true
-    if (this.#count >= MOST_REMEMBERED) {
+    if (this.#count >= MAX_REMEMBERED) {
       this.#older = this.#newer
       this.#newer = new Map()
       this.#count = 0
     }
     this.#count++
-    const known = this.#newer.get(from)
-    if (known === undefined) this.#newer.set(from, new Set([id]))
-    else known.add(id)
+    const ids = this.#newer.get(from)
+    if (ids === undefined) this.#newer.set(from, new Set([id]))
+    else ids.add(id)
     return false
   }
 }

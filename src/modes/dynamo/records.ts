@@ -1,34 +1,34 @@
-/** What a node writes to its disk, and how it reads it back; and the newest of it, for people. */
+/** Encoding and decoding of a node's disk records, and a buffer of the most recent ones for the `log` command. */
 import { assert } from '../../machine/assert.ts'
-import { decode, encodeBriefly } from '../../machine/codec.ts'
+import { decode, encodeTransient } from '../../machine/codec.ts'
 import type { Stream } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import type { StoredRecord } from './house.ts'
-import { readCopy } from './shape.ts'
+import type { DynamoRecord } from './house.ts'
+import { parseCopy } from './shape.ts'
 
-export function streamOf(record: StoredRecord): Stream {
+export function streamOf(record: DynamoRecord): Stream {
   return record.kind === 'hint' || record.kind === 'hint-gone' ? 'bulk' : 'log'
 }
 
-export function encodeRecord(record: StoredRecord): Uint8Array {
-  return encodeBriefly(record)
+export function encodeDynamoRecord(record: DynamoRecord): Uint8Array {
+  return encodeTransient(record)
 }
 
-/** The host has checked the bytes, so a record that cannot be read was written wrong: then this node must not serve. */
-export function decodeRecord(bytes: Uint8Array, where: string): StoredRecord {
-  const record = understood(decode(bytes))
+/** The runtime has verified the checksum, so an unreadable record is a bug. The assertion then stops the node from serving. */
+export function decodeDynamoRecord(bytes: Uint8Array, where: string): DynamoRecord {
+  const record = parseRecord(decode(bytes))
   assert(record !== null, `${where} is not readable`)
   return record
 }
 
-function understood(raw: unknown): StoredRecord | null {
+function parseRecord(raw: unknown): DynamoRecord | null {
   if (typeof raw !== 'object' || raw === null) return null
-  const { kind, key, home, sinceMs, history, arriving, writes, reaped, copy: rawCopy } = raw as Readonly<Record<string, unknown>>
+  const { kind, key, home, sinceMs, history, arriving, writes, reaped: rawPurged, copy: rawCopy } = raw as Readonly<Record<string, unknown>>
   if (kind === 'map') return { kind, history, arriving }
   if (kind === 'made') return { kind, writes }
   if (typeof key !== 'string') return null
-  if (kind === 'drop') return { kind, key, reaped: readCopy(reaped) ?? null }
-  const copy = kind === 'hint-gone' ? undefined : readCopy(rawCopy)
+  if (kind === 'drop') return { kind, key, reaped: parseCopy(rawPurged) ?? null }
+  const copy = kind === 'hint-gone' ? undefined : parseCopy(rawCopy)
   if (kind === 'copy' || kind === 'reaped') return copy === undefined ? null : { kind, key, copy }
   if (typeof home !== 'string' || !isNode(home)) return null
   if (kind === 'hint-gone') return { kind, home, key }
@@ -36,25 +36,25 @@ function understood(raw: unknown): StoredRecord | null {
   return { kind, home, key, copy, sinceMs }
 }
 
-/** A record as `log S` shows it. */
-export interface RecordLine {
+/** A record as the `log` command shows it. */
+export interface RecordSummary {
   readonly stream: Stream
-  /** Counted from 1 in its stream, recovered records included. */
+  /** The 1-based position in the stream, counting recovered records. */
   readonly position: number
-  readonly kind: StoredRecord['kind']
+  readonly kind: DynamoRecord['kind']
   readonly key: string | null
-  /** How many versions the copy has; 0 for records without one. */
+  /** Number of versions in the record's copy, or 0 if it has no copy. */
   readonly versions: number
   readonly home: string | null
 }
 
-const MOST_LINES = 200
+const MAX_LINES = 200
 
-/** The newest records, both streams in the order they were written. Those of earlier lives are read back from the disk, the log's first. */
+/** The most recent records of both streams in write order. Recovered records come first: the log's, then the bulk stream's. */
 export class RecentRecords {
-  #lines: RecordLine[] = []
+  #lines: RecordSummary[] = []
 
-  add(position: number, record: StoredRecord): void {
+  add(position: number, record: DynamoRecord): void {
     this.#lines.push({
       stream: streamOf(record),
       position,
@@ -63,10 +63,10 @@ export class RecentRecords {
       versions: 'copy' in record ? record.copy.versions.length : 0,
       home: 'home' in record ? record.home : null,
     })
-    if (this.#lines.length >= 2 * MOST_LINES) this.#lines = this.#lines.slice(-MOST_LINES)
+    if (this.#lines.length >= 2 * MAX_LINES) this.#lines = this.#lines.slice(-MAX_LINES)
   }
 
-  newest(limit: number): readonly RecordLine[] {
-    return this.#lines.slice(-Math.max(0, Math.min(limit, MOST_LINES)))
+  newest(limit: number): readonly RecordSummary[] {
+    return this.#lines.slice(-Math.max(0, Math.min(limit, MAX_LINES)))
   }
 }

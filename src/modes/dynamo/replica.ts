@@ -1,135 +1,141 @@
-/** What a node does for a coordinator elsewhere: keep a copy, or hand out its own. */
+/** The replica's side of reads and writes: storing a copy for a coordinator, and returning the local one. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { readEndpoint, readKey, readNull } from '../shape.ts'
-import type { Answer, Body, Cause, House } from './house.ts'
-import { serveKeepers, serveNodes } from './nodes-only.ts'
-import { type OtherMap, otherMap } from './other-map.ts'
-import { readCopy } from './shape.ts'
-import type { Copy } from './versions.ts'
+import { readEndpoint, readKey, readNullable } from '../shape.ts'
+import type { MessageBody, NodeContext, Respond, UpdateCause } from './house.ts'
+import { servePeers, servePeerWrites } from './nodes-only.ts'
+import { type MapMismatch, mapMismatchOf } from './other-map.ts'
+import { parseCopy } from './shape.ts'
+import type { KeyCopy } from './versions.ts'
 
-/** To one replica. */
-export interface Replicate {
+export interface ReplicateRequest {
   readonly type: 'replicate'
   readonly key: string
-  readonly copy: Copy
-  /** The absent home that the receiver stands in for; null: it is a home itself. */
+  readonly copy: KeyCopy
+  /** The unavailable replica for which the receiver stores a hint, or null if the receiver is itself a replica. */
   readonly home: EndpointId | null
-  /** With `durability=one`: this replica is the durable one. */
+  /** With `durability=one`, whether this receiver must fsync before it acknowledges. */
   readonly durable: boolean
   readonly cause: 'replicate' | 'read-repair'
-  /** The map of who asks (`mapToTell`). */
+  /** The coordinator's `confirmedMapDigest`. */
   readonly map: string | null
 }
 
-/** `counts`: towards strict writes of so many answers at most. */
-export type KeepAnswer =
-  | { readonly type: 'replicated'; readonly other: OtherMap | null; readonly counts: number }
+/** `counts` is the largest strict W that the acknowledgement may count towards. */
+export type ReplicateReply =
+  | { readonly type: 'replicated'; readonly other: MapMismatch | null; readonly counts: number }
   | { readonly type: 'declined' }
 
-/** To one replica. `asHome`: it is asked because it is a home, by the map of who asks. */
-export interface Read {
+/** `asHome` is true if the receiver is a replica of the key in the coordinator's ring. */
+export interface ReplicaReadRequest {
   readonly type: 'read'
   readonly key: string
   readonly asHome: boolean
-  /** The map of who asks (`mapToTell`). */
+  /** The coordinator's `confirmedMapDigest`. */
   readonly map: string | null
 }
 
-export interface Reading {
-  readonly copy: Copy | null
-  /** Who may have what this replica has not received; null when it has the partition whole. */
+export interface ReplicaReadResult {
+  readonly copy: KeyCopy | null
+  /** Nodes that may have the data that this replica has not received yet, or null if its partition is complete. */
   readonly arriving: readonly EndpointId[] | null
-  /** It counts towards reads of so many answers at most. */
+  /** The largest R that this reply may count towards. */
   readonly counts: number
-  /** It counts towards any sloppy read that finds nobody better. */
+  /** Whether this reply may count as a last resort in a sloppy read. */
   readonly countsIfSloppy: boolean
 }
 
-export type ReadAnswer = Reading & { readonly type: 'copy'; readonly other: OtherMap | null }
+export type ReplicaReadReply = ReplicaReadResult & { readonly type: 'copy'; readonly other: MapMismatch | null }
 
-/** Nodes that are named as having a partition instead; also more than are ever asked. */
-export const MOST_SOURCES = 16
+/** Maximum number of substitute nodes listed in a reply, which is more than a coordinator ever queries. */
+export const MAX_SUBSTITUTES = 16
 
-/** How a copy is kept: where its record must be durable before it counts; null for nowhere. */
-export interface Kept {
+/** The stream position that must be durable before a stored copy is acknowledged. With a null position there is nothing to wait for. */
+export interface StoredAt {
   readonly stream: 'log' | 'bulk'
   readonly position: number | null
 }
 
-export function serveReplica(house: House): void {
-  serveKeepers(house, 'replicate', (body, answer) => replicate(house, body, answer))
-  serveNodes(house, 'read', (_from, body, answer) => {
+export function serveReplica(ctx: NodeContext): void {
+  servePeerWrites(ctx, 'replicate', (body, reply) => replicate(ctx, body, reply))
+  servePeers(ctx, 'read', (_from, body, reply) => {
     const key = readKey(body.key)
     if (key === undefined) {
-      house.drop('malformed')
+      ctx.drop('malformed')
       return
     }
-    const reading = body.asHome === true && !isHome(house, key) ? readElsewhere(house, key) : readHere(house, key)
-    answer({ type: 'copy', ...reading, other: otherMap(house, key, body.map) } satisfies ReadAnswer)
+    const reading = body.asHome === true && !isReplica(ctx, key) ? readAsNonReplica(ctx, key) : readLocally(ctx, key)
+    reply({ type: 'copy', ...reading, other: mapMismatchOf(ctx, key, body.map) } satisfies ReplicaReadReply)
   })
 }
 
-function replicate(house: House, body: Body, answer: Answer): void {
-  const [key, copy, home] = [readKey(body.key), readCopy(body.copy), readNull(body.home, readEndpoint)]
-  if (key === undefined || copy === undefined || copy.versions.length === 0 || home === undefined) {
-    house.drop('malformed')
+function replicate(ctx: NodeContext, body: MessageBody, reply: Respond): void {
+  const [key, copy, hintFor] = [readKey(body.key), parseCopy(body.copy), readNullable(body.home, readEndpoint)]
+  if (key === undefined || copy === undefined || copy.versions.length === 0 || hintFor === undefined) {
+    ctx.drop('malformed')
     return
   }
   const cause = body.cause === 'read-repair' ? 'read-repair' : 'replicate'
-  const kept = keep(house, key, copy, home, cause, body.durable === true)
-  if (kept === null) answer({ type: 'declined' } satisfies KeepAnswer)
+  const stored = storeCopyOrHint(ctx, key, copy, hintFor, cause, body.durable === true)
+  if (stored === null) reply({ type: 'declined' } satisfies ReplicateReply)
   else {
-    const [other, counts] = [otherMap(house, key, body.map), countsInWrites(house, key)]
-    answer({ type: 'replicated', other, counts } satisfies KeepAnswer, kept.position, kept.stream)
+    const [other, counts] = [mapMismatchOf(ctx, key, body.map), maxWriteQuorumFor(ctx, key)]
+    reply({ type: 'replicated', other, counts } satisfies ReplicateReply, stored.position, stored.stream)
   }
 }
 
-/** Of how many answers a strict write of the key may ask at most, for this node to be one of them. */
-export function countsInWrites({ membership, transfers }: House, key: string): number {
-  return transfers.countsInWritesUpTo(membership.ring.partitionOf(key))
+/** Returns the largest strict W that this node may count towards for the key. */
+export function maxWriteQuorumFor({ membership, transfers }: NodeContext, key: string): number {
+  return transfers.maxWriteQuorum(membership.ring.partitionOf(key))
 }
 
-function isHome({ membership, id }: House, key: string): boolean {
-  return membership.ring.homes(membership.ring.partitionOf(key)).includes(id)
+function isReplica({ membership, id }: NodeContext, key: string): boolean {
+  return membership.ring.replicasOf(membership.ring.partitionOf(key)).includes(id)
 }
 
-/** As an own copy, or as a hint for `home`. Null: no hint may be kept. */
-export function keep(house: House, key: string, copy: Copy, home: EndpointId | null, cause: Cause, durable: boolean): Kept | null {
-  const { ring } = house.membership
-  // Without a map, it would know nobody to hand it to: a node that left and lost its disk is still asked by those who do not know.
+/** Stores the copy as this node's own, or as a hint for the replica `hintFor`. Returns null if it is refused. */
+export function storeCopyOrHint(
+  ctx: NodeContext,
+  key: string,
+  copy: KeyCopy,
+  hintFor: EndpointId | null,
+  cause: UpdateCause,
+  durable: boolean,
+): StoredAt | null {
+  const { ring } = ctx.membership
+  // A node that left and lost its disk has no ring, so it could never hand the copy off. Peers with a stale map may still send to it.
   if (ring.members.length === 0) return null
-  // Views differ: whom the coordinator takes for a stand-in may know that it is a home.
-  if (home === null || home === house.id || isHome(house, key)) {
-    return { stream: 'log', position: house.copies.take(key, copy, cause, durable) }
+  // Maps can differ: a node that the coordinator treats as a fallback may know that it is a replica.
+  if (hintFor === null || hintFor === ctx.id || isReplica(ctx, key)) {
+    return { stream: 'log', position: ctx.copies.merge(key, copy, cause, durable) }
   }
-  const { kept, position } = house.hints.add(home, key, copy)
+  const { kept, position } = ctx.hints.add(hintFor, key, copy)
   if (!kept) return null
-  return { stream: 'bulk', position: house.options.durability === 'all' || durable ? position : null }
+  return { stream: 'bulk', position: ctx.options.durability === 'all' || durable ? position : null }
 }
 
-/** What this node answers to a read: its own copy and what it keeps for others. */
-export function readHere(house: House, key: string): Reading {
-  const { membership, transfers } = house
+/** Returns this node's reply to a read: its own copy merged with its hints. */
+export function readLocally(ctx: NodeContext, key: string): ReplicaReadResult {
+  const { membership, transfers } = ctx
   const partition = membership.ring.partitionOf(key)
-  // Others may name it by a map that it has not heard of, or by one that is over. That it has nothing then proves nothing.
-  const keeps = isHome(house, key) || (membership.wasHome(key) && !transfers.hasHandedOver(partition))
-  if (!keeps) return readElsewhere(house, key)
-  const arriving = transfers.arriving(partition)?.slice(0, MOST_SOURCES) ?? null
-  const [counts, countsIfSloppy] = [transfers.countsUpTo(partition), transfers.countsIfSloppy(partition)]
-  return { copy: copyHere(house, key), arriving, counts, countsIfSloppy }
+  // The coordinator may have chosen this node by a newer or an outdated ring. In that case a missing copy proves nothing.
+  const holdsPartition = isReplica(ctx, key) || (membership.wasReplicaOf(key) && !transfers.hasHandedOff(partition))
+  if (!holdsPartition) return readAsNonReplica(ctx, key)
+  const arriving = transfers.substitutesFor(partition)?.slice(0, MAX_SUBSTITUTES) ?? null
+  const [counts, countsIfSloppy] = [transfers.maxReadQuorum(partition), transfers.countsInSloppyRead(partition)]
+  return { copy: localCopyOf(ctx, key), arriving, counts, countsIfSloppy }
 }
 
-/** What it answers as a home that it is none of: it may have handed over what it kept, or have had nothing yet. The homes it knows have it. */
-function readElsewhere(house: House, key: string): Reading {
-  const { ring } = house.membership
-  const homes = ring.homes(ring.partitionOf(key)).slice(0, MOST_SOURCES)
-  return { copy: copyHere(house, key), arriving: homes, counts: 0, countsIfSloppy: true }
+/** Replies for a key that this node does not replicate. The reply does not count towards R, and refers the coordinator to the replicas. */
+function readAsNonReplica(ctx: NodeContext, key: string): ReplicaReadResult {
+  const { ring } = ctx.membership
+  const replicas = ring.replicasOf(ring.partitionOf(key)).slice(0, MAX_SUBSTITUTES)
+  return { copy: localCopyOf(ctx, key), arriving: replicas, counts: 0, countsIfSloppy: true }
 }
 
-/** Null if there is none. */
-export function copyHere(house: House, key: string): Copy | null {
-  const own = house.copies.get(key)
-  const hinted = house.hints.of(key)
+/** Returns the merge of the node's own copy and its hints for the key, or null if it has neither. */
+export function localCopyOf(ctx: NodeContext, key: string): KeyCopy | null {
+  const own = ctx.copies.get(key)
+  const hinted = ctx.hints.mergedCopyOf(key)
   if (hinted === null) return own
-  return house.copies.settled(key, own === null ? hinted : house.versioning.merge(own, hinted))
+  return ctx.copies.withoutSupersededDuplicates(key, own === null ? hinted : ctx.versioning.merge(own, hinted))
 }

@@ -1,18 +1,18 @@
-/** The parts of the node that is shipped. */
-import { createAdmission } from './admission.ts'
-import { createHints } from './hints.ts'
+/** The component factories of a production Dynamo node. */
+import { createAdmissionControl } from './admission.ts'
+import { createHintStore } from './hints.ts'
 import { createMembership } from './membership.ts'
-import { HashTree } from './merkle-tree.ts'
-import type { Parts } from './parts.ts'
-import { createReaper } from './reaper.ts'
-import { createSync } from './sync.ts'
+import { XorMerkleTree } from './merkle-tree.ts'
+import type { ComponentFactories } from './parts.ts'
+import { createTombstoneCollector } from './reaper.ts'
+import { createAntiEntropy } from './sync.ts'
 import { createTransfers } from './transfers.ts'
 
-export const shippedParts: Parts = {
+export const defaultComponents: ComponentFactories = {
   membership: createMembership,
-  hints: createHints,
+  hints: createHintStore,
   transfers: createTransfers,
-  admission: createAdmission,
-  others: [createSync, createReaper],
-  tree: () => new HashTree(),
+  admission: createAdmissionControl,
+  background: [createAntiEntropy, createTombstoneCollector],
+  tree: () => new XorMerkleTree(),
 }

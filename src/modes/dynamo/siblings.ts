@@ -1,11 +1,11 @@
-/** How many siblings a person would count: two events of one write (a retry that was minted twice) are one of them. */
-import type { Copy, Version } from './versions.ts'
+/** Counts siblings as a user sees them: two versions created by retries of one write count as one. */
+import type { KeyCopy, ValueVersion } from './versions.ts'
 
-export function siblingsOf({ versions }: Copy): number {
+export function countSiblings({ versions }: KeyCopy): number {
   return versions.length < 2 ? versions.length : new Set(versions.map(({ op }) => op)).size
 }
 
-/** One version of each write, the newest last. */
-export function distinct(versions: readonly Version[]): readonly Version[] {
+/** Returns one version per write id, newest last. */
+export function distinctWrites(versions: readonly ValueVersion[]): readonly ValueVersion[] {
   return versions.length < 2 ? versions : [...new Map(versions.map((version) => [version.op, version])).values()]
 }

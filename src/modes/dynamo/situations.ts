@@ -1,4 +1,4 @@
-/** The rare situations that a Dynamo node handles. */
+/** The rare situations that a Dynamo node reports when it reaches them, for simulator coverage and targeted faults. */
 import { declareSituations } from '../../machine/situations.ts'
 
 export const situations = declareSituations('dynamo', {

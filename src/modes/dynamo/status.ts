@@ -1,107 +1,107 @@
-/** What screens, health, `expect` and live checks may ask a node (`inspect`). Answers are plain data of at most 64 KB and change nothing. */
+/**
+ * The types of a Dynamo node's replies to `inspect` queries, used by screens, health checks and `expect`. Each is plain data of at most 64
+ * KB.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Departure, Settings } from '../mode.ts'
-import type { Cause } from './house.ts'
-import { readHistory } from './ring/history.ts'
-import type { Change } from './ring/ring.ts'
-import { readOptions } from './settings.ts'
+import type { LeaveProgress, Settings } from '../mode.ts'
+import type { UpdateCause } from './house.ts'
+import { parseMembershipHistory } from './ring/history.ts'
+import type { RingChange } from './ring/ring.ts'
+import { parseDynamoOptions } from './settings.ts'
 
-/** `inspect({what: 'status'})` */
+/** The reply to `inspect({what: 'status'})`. */
 export interface DynamoStatus {
   readonly id: EndpointId
-  /** How many lives it has had, this one included. */
+  /** The node's incarnation: the number of times that it has started. */
   readonly life: number
   readonly isMember: boolean
-  /** How far it is with leaving; null for a member, and for who never was one. */
-  readonly departure: Departure | null
+  /** The progress of the node's leave, or null if it is a member or never was one. */
+  readonly departure: LeaveProgress | null
   readonly members: readonly EndpointId[]
-  /** The membership history as one line of text (`showHistory`). */
+  /** The membership history as one line of text (`formatMembershipHistory`). */
   readonly history: string
-  /** `ring.digest`: equal maps have equal ones. */
+  /** The digest of the node's membership map. */
   readonly mapDigest: string
-  /** Partitions in whose list of homes a node stands twice (§4.3), of the first 64 of its ring: none, unless something is broken. */
+  /** Number of partitions, among the first 64, whose replica list contains a node twice. It is 0 unless there is a bug (Dynamo §4.3). */
   readonly doubled: number
-  /** Keys of which it keeps a copy, tombstones among them; hints are not counted. */
+  /** Number of stored keys, including tombstones and excluding hints. */
   readonly keys: number
-  /** Partitions of which it keeps a key. */
+  /** Number of partitions in which the node stores a key. */
   readonly partitions: number
-  /** How many hints it keeps, by the home they are for; homes without one are left out. */
+  /** Number of pending hints by intended replica. Replicas without hints are omitted. */
   readonly hints: Readonly<Record<EndpointId, number>>
-  /** Whom it takes to be down. */
+  /** The peers that the node's failure detector considers down. */
   readonly down: readonly EndpointId[]
-  /** Partitions it became a home of and has not received whole. */
+  /** Number of partitions that the node replicates but has not fully received. */
   readonly incoming: number
-  /**
-   * Partitions of its own in which reads do not count it yet, or strict writes where the settings ask for those: too few others have told it
-   * what they have. Older recordings do not say.
-   */
+  /** Number of partitions for which the node does not yet count towards a quorum. Recordings of earlier versions lack this field. */
   readonly uncounted?: number
-  /** Copies it keeps for homes that have not confirmed them. */
+  /** Number of copies that the node keeps until their new replicas confirm them. */
   readonly outgoing: number
-  /** How many copies each cause has changed here in this life. */
-  readonly repairs: Readonly<Partial<Record<Cause, number>>>
-  /** Writes in the buffer, not on the disk yet. */
+  /** Number of copies updated in this incarnation, by cause. */
+  readonly repairs: Readonly<Partial<Record<UpdateCause, number>>>
+  /** Number of writes in the write buffer that are not on the disk yet. */
   readonly unsynced: number
-  /** The most siblings that any key has here. */
+  /** The largest sibling count of any key on the node. */
   readonly siblings: number
-  /** Messages dropped, by reason. */
+  /** Number of dropped messages, by reason. */
   readonly dropped: Readonly<Record<string, number>>
-  /** What it counted in this life, by name. */
+  /** The counters of this incarnation, by name. */
   readonly counters: Readonly<Record<string, number>>
 }
 
-/** `inspect({what: 'peek', key})`: this node's own copy. */
-export interface PeekAnswer {
+/** The reply to `inspect({what: 'peek', key})`: the node's own copy of the key. */
+export interface KeyPeekSummary {
   readonly key: string
-  /** The values sorted and joined, `eggs | milk`; null when there is none or all are tombstones. Cut at 60,000 bytes. */
+  /** The values sorted and joined (`eggs | milk`) and truncated at 60,000 bytes, or null if there are none apart from tombstones. */
   readonly value: string | null
-  /** How many versions the copy has, tombstones among them; 0: no copy. Two dots of one write count once. */
+  /** Number of versions including tombstones, or 0 without a copy. Two dots of the same write count once. */
   readonly siblings: number
-  /** `Versioning.digest` of the copy; null: no copy. */
+  /** The copy's `Versioning.digest`, or null without a copy. */
   readonly digest: string | null
-  /** What it keeps of the key as hints, as `value` is written; null: no hint of it. */
+  /** The values in the node's hints for the key, formatted like `value`, or null without a hint. */
   readonly hinted: string | null
 }
 
-/** `about: 'digests'`, args `partition` (a number of this ring) and `after` (a key; both may be left out): pages of (partition, key). */
-export interface DigestsAnswer {
+/** The reply to `about: 'digests'`. The optional arguments `partition` and `after` (a key) select the page. */
+export interface DigestsPage {
   readonly mapDigest: string
-  /** In order of partition, then key. */
+  /** Sorted by partition, then by key. */
   readonly entries: readonly (readonly [partition: number, key: string, digest: string])[]
-  /** Where the next page begins; null after the last. */
+  /** The arguments for the next page, or null on the last page. */
   readonly next: { readonly partition: number; readonly after: string } | null
 }
 
-/** `about: 'roots'`, arg `partition` (where to begin; 0 if left out). */
-export interface RootsAnswer {
+/** The reply to `about: 'roots'`. The argument `partition` (default 0) selects the first partition of the page. */
+export interface MerkleRootsPage {
   readonly mapDigest: string
-  /** Partitions of which it is a home or keeps a key. `arriving`: not received whole. */
+  /** The partitions that the node replicates or stores keys in. `arriving` marks an incomplete one. */
   readonly roots: readonly { readonly partition: number; readonly root: string; readonly keys: number; readonly arriving: boolean }[]
   readonly next: number | null
 }
 
-/** `about: 'children'`, args `partition` and `paths` (parted by commas). */
-export interface ChildrenAnswer {
-  /** In the order of the paths, as many as fit: the hashes of the children, or what is under a leaf. */
+/** The reply to `about: 'children'`, with the arguments `partition` and `paths` (comma-separated). */
+export interface MerkleChildrenPage {
+  /** One entry per path, as many as fit: the child hashes of an inner node, or the keys of a leaf. */
   readonly answers: readonly { readonly hashes: readonly string[]; readonly keys: readonly (readonly [key: string, digest: string])[] }[]
 }
 
-/** `about: 'healed'`, arg `key` (every key if left out): the newest repairs that it remembers, newest last. */
-export interface HealedAnswer {
-  readonly healed: readonly { readonly key: string; readonly cause: Cause; readonly agoMs: number }[]
+/** The reply to `about: 'healed'`: the recent repairs of `key` (default: all keys), newest last. */
+export interface RepairsPage {
+  readonly healed: readonly { readonly key: string; readonly cause: UpdateCause; readonly agoMs: number }[]
 }
 
-/** Null for anything that is not a Dynamo node's status. */
-export function statusOf(answer: unknown): DynamoStatus | null {
-  return typeof answer === 'object' && answer !== null && 'mapDigest' in answer && 'hints' in answer ? (answer as DynamoStatus) : null
+/** Returns null if the value is not a Dynamo node's status. */
+export function asDynamoStatus(value: unknown): DynamoStatus | null {
+  return typeof value === 'object' && value !== null && 'mapDigest' in value && 'hints' in value ? (value as DynamoStatus) : null
 }
 
-/** What leaves a home out that says `uncounted`. */
-export function whoCounts(settings: Settings): 'reads' | 'quorums' {
-  return readOptions(settings).quorum === 'strict' ? 'quorums' : 'reads'
+/** Returns the word for the operations in which an `uncounted` replica is left out, for use in messages. */
+export function affectedQuorumLabel(settings: Settings): 'reads' | 'quorums' {
+  return parseDynamoOptions(settings).quorum === 'strict' ? 'quorums' : 'reads'
 }
 
-/** All that any of them knows of the membership, each change once. */
-export function historyOf(statuses: readonly DynamoStatus[]): readonly Change[] {
-  return readHistory([...new Set(statuses.map(({ history }) => history))].join(' '))
+/** Returns the union of the membership histories in these statuses. */
+export function mergedHistoryOf(statuses: readonly DynamoStatus[]): readonly RingChange[] {
+  return parseMembershipHistory([...new Set(statuses.map(({ history }) => history))].join(' '))
 }

@@ -1,96 +1,98 @@
 /**
- * Before a newcomer fetches partitions one by one it asks a node that kept them about the roots of all, many in one message: most are
- * empty or equal, and have arrived with the answer.
+ * Compares the Merkle roots of many incoming partitions with a source in one message, before any sync session starts. Most partitions are
+ * empty or equal, and need no session.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { readList, readText } from '../shape.ts'
-import type { House } from './house.ts'
+import type { NodeContext } from './house.ts'
 import { PartitionNames } from './partition-names.ts'
-import { MOST_ROOTS } from './sync-server.ts'
+import { MAX_ROOTS_PER_REQUEST } from './sync-server.ts'
 
-const PATIENCE_US = 600_000
-/** Another map there: gossip is on its way. */
-const AGAIN_US = 200_000
-/** Who did not answer is not asked for anything for so long. */
-const GONE_US = 5_000_000
+const TIMEOUT_US = 600_000
+/** Retry delay when the peer has a different membership map, which leaves time for gossip. */
+const MAP_RETRY_US = 200_000
+/** A peer that timed out is treated as unreachable for this long. */
+const UNREACHABLE_US = 5_000_000
 
-export class Survey {
-  readonly #house: House
+export class BulkRootCheck {
+  readonly #ctx: NodeContext
   readonly #names: PartitionNames
-  readonly #equal: (name: string, peer: EndpointId) => void
-  readonly #asking = new Set<EndpointId>()
-  /** The partitions about which a peer has answered. */
-  readonly #told = new Map<EndpointId, Set<string>>()
-  readonly #gone = new Map<EndpointId, number>()
+  readonly #onEqual: (name: string, peer: EndpointId) => void
+  readonly #inFlight = new Set<EndpointId>()
+  /** The partitions whose roots have been compared, by peer. */
+  readonly #checked = new Map<EndpointId, Set<string>>()
+  readonly #unreachableUntil = new Map<EndpointId, number>()
 
-  /** `equal`: hears of every partition of which the peer has nothing that is not here. */
-  constructor(house: House, equal: (name: string, peer: EndpointId) => void) {
-    this.#house = house
-    this.#names = new PartitionNames(house)
-    this.#equal = equal
+  /** `onEqual` is called for each partition that needs no transfer from the peer. */
+  constructor(ctx: NodeContext, onEqual: (name: string, peer: EndpointId) => void) {
+    this.#ctx = ctx
+    this.#names = new PartitionNames(ctx)
+    this.#onEqual = onEqual
   }
 
-  /** The map changed: all is to be asked anew. */
+  /** Forgets all results, after a ring change. */
   clear(): void {
-    this.#asking.clear()
-    this.#told.clear()
-    this.#gone.clear()
+    this.#inFlight.clear()
+    this.#checked.clear()
+    this.#unreachableUntil.clear()
   }
 
-  /** Whether the peer has answered about this partition. */
-  isOver(peer: EndpointId, name: string): boolean {
-    return this.#told.get(peer)?.has(name) === true
+  hasChecked(peer: EndpointId, name: string): boolean {
+    return this.#checked.get(peer)?.has(name) === true
   }
 
-  gone(peer: EndpointId): void {
-    this.#gone.set(peer, this.#house.nowUs + GONE_US)
+  markUnreachable(peer: EndpointId): void {
+    this.#unreachableUntil.set(peer, this.#ctx.nowUs + UNREACHABLE_US)
   }
 
-  isGone(peer: EndpointId): boolean {
-    return (this.#gone.get(peer) ?? 0) > this.#house.nowUs
+  isUnreachable(peer: EndpointId): boolean {
+    return (this.#unreachableUntil.get(peer) ?? 0) > this.#ctx.nowUs
   }
 
-  /** About as many of these partitions as fit; `done` runs when it is worth looking again, and asking about the rest. */
-  ask(peer: EndpointId, names: readonly string[], done: () => void): void {
-    if (this.#asking.has(peer)) return
-    const { membership, copies } = this.#house
+  /** Compares the roots of as many of the partitions as fit into one message. `done` runs when the caller should continue with the rest. */
+  check(peer: EndpointId, names: readonly string[], done: () => void): void {
+    if (this.#inFlight.has(peer)) return
+    const { membership, copies } = this.#ctx
     const map = membership.ring.digest
-    const some = names.slice(0, MOST_ROOTS)
-    const roots = some.flatMap((name): readonly (readonly [string, string])[] => {
+    const batch = names.slice(0, MAX_ROOTS_PER_REQUEST)
+    const roots = batch.flatMap((name): readonly (readonly [string, string])[] => {
       const partition = this.#names.find(name)
       return partition === null ? [] : [[name, copies.tree(partition).root]]
     })
-    this.#asking.add(peer)
-    this.#house.ask(peer, { type: 'sync-roots', map, roots }, PATIENCE_US, (answer) => {
+    this.#inFlight.add(peer)
+    this.#ctx.call(peer, { type: 'sync-roots', map, roots }, TIMEOUT_US, (reply) => {
       if (membership.ring.digest !== map) return
-      const [differ, partial] = [readList(answer?.differ, readName, MOST_ROOTS), readList(answer?.partial, readName, MOST_ROOTS)]
+      const [differ, partial] = [
+        readList(reply?.differ, parsePartitionName, MAX_ROOTS_PER_REQUEST),
+        readList(reply?.partial, parsePartitionName, MAX_ROOTS_PER_REQUEST),
+      ]
       if (differ === undefined || partial === undefined) {
-        this.#failed(peer, answer === null, done)
+        this.#onFailure(peer, reply === null, done)
         return
       }
-      this.#asking.delete(peer)
-      this.#told.set(peer, new Set([...(this.#told.get(peer) ?? []), ...some]))
-      const open = new Set([...differ, ...partial])
-      for (const [name, root] of roots) if (!open.has(name) && this.#isStill(name, root)) this.#equal(name, peer)
+      this.#inFlight.delete(peer)
+      this.#checked.set(peer, new Set([...(this.#checked.get(peer) ?? []), ...batch]))
+      const unresolved = new Set([...differ, ...partial])
+      for (const [name, root] of roots) if (!unresolved.has(name) && this.#isRootUnchanged(name, root)) this.#onEqual(name, peer)
       done()
     })
   }
 
-  #isStill(name: string, root: string): boolean {
+  #isRootUnchanged(name: string, root: string): boolean {
     const partition = this.#names.find(name)
-    return partition !== null && this.#house.copies.tree(partition).root === root
+    return partition !== null && this.#ctx.copies.tree(partition).root === root
   }
 
-  #failed(peer: EndpointId, silent: boolean, done: () => void): void {
-    if (silent) this.gone(peer)
-    else this.#house.membership.compare(peer)
-    this.#house.after(silent ? 0 : AGAIN_US, () => {
-      this.#asking.delete(peer)
+  #onFailure(peer: EndpointId, timedOut: boolean, done: () => void): void {
+    if (timedOut) this.markUnreachable(peer)
+    else this.#ctx.membership.reconcileWith(peer)
+    this.#ctx.after(timedOut ? 0 : MAP_RETRY_US, () => {
+      this.#inFlight.delete(peer)
       done()
     })
   }
 }
 
-function readName(raw: unknown): string | undefined {
+function parsePartitionName(raw: unknown): string | undefined {
   return readText(raw)
 }

@@ -1,77 +1,76 @@
 /**
- * Anti-entropy (§4.7): every so often this node compares the roots of all partitions that it shares with one peer, in one message, and
- * runs a session for each that differs. Peers take turns in a shuffled order, so that each pair meets within one cycle.
+ * Anti-entropy (Dynamo §4.7). Each round compares the Merkle roots of all partitions shared with one peer, and runs a sync session for each
+ * that differs. Peers are visited in shuffled cycles, so every pair meets once per cycle.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { readList, readText } from '../shape.ts'
-import type { House } from './house.ts'
+import type { NodeContext } from './house.ts'
 import { PartitionNames } from './partition-names.ts'
-import type { Part } from './parts.ts'
-import { MOST_ROOTS, SyncServer } from './sync-server.ts'
-import { startSession } from './sync-session.ts'
+import type { NodeComponent } from './parts.ts'
+import { MAX_ROOTS_PER_REQUEST, SyncServer } from './sync-server.ts'
+import { startSyncSession } from './sync-session.ts'
 
-const PATIENCE_US = 2_000_000
+const TIMEOUT_US = 2_000_000
 const JITTER = 0.1
-/** A busy peer is asked again after about this, so often. */
-const BUSY_US = 200_000
-const MOST_TRIES = 5
+/** Mean delay before a busy peer is retried. */
+const BUSY_RETRY_US = 200_000
+const MAX_TRIES = 5
 
-export function createSync(house: House): Part {
-  return new AntiEntropy(house)
+export function createAntiEntropy(ctx: NodeContext): NodeComponent {
+  return new AntiEntropy(ctx)
 }
 
-class AntiEntropy implements Part {
-  readonly #house: House
+class AntiEntropy implements NodeComponent {
+  readonly #ctx: NodeContext
   readonly #names: PartitionNames
   readonly #server: SyncServer
-  /** Peers whose turn is still to come. */
+  /** The peers not yet visited in the current cycle. */
   #cycle: EndpointId[] = []
-  #underWay = false
+  #isSyncing = false
   #rounds = 0
   #sessions = 0
 
-  constructor(house: House) {
-    this.#house = house
-    this.#names = new PartitionNames(house)
-    this.#server = new SyncServer(house)
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    this.#names = new PartitionNames(ctx)
+    this.#server = new SyncServer(ctx)
   }
 
   begin(): void {
-    this.#wait(this.#house.random.next())
+    this.#scheduleRound(this.#ctx.random.next())
   }
 
-  /** Sessions that this node answers. */
-  get serving(): number {
-    return this.#server.serving
+  get servedSessions(): number {
+    return this.#server.sessionCount
   }
 
-  #wait(part: number): void {
-    const { options, random } = this.#house
-    this.#house.after(options.antiEntropyUs * (part + JITTER * (2 * random.next() - 1)), () => {
-      this.#wait(1)
-      this.#round()
+  #scheduleRound(intervalFraction: number): void {
+    const { options, random } = this.#ctx
+    this.#ctx.after(options.antiEntropyUs * (intervalFraction + JITTER * (2 * random.next() - 1)), () => {
+      this.#scheduleRound(1)
+      this.#runRound()
     })
   }
 
-  #round(): void {
-    const { options, membership } = this.#house
-    if (!options.antiEntropy || !membership.isMember || this.#underWay) return
-    const next = this.#next()
+  #runRound(): void {
+    const { options, membership } = this.#ctx
+    if (!options.antiEntropy || !membership.isMember || this.#isSyncing) return
+    const next = this.#nextPeer()
     if (next === null) return
-    this.#underWay = true
+    this.#isSyncing = true
     this.#rounds++
-    this.#house.count('merkle-rounds')
+    this.#ctx.count('merkle-rounds')
     const body = { type: 'sync-roots', map: membership.ring.digest, roots: next.roots }
-    this.#house.ask(next.peer, body, PATIENCE_US, (answer) => {
-      const differ = answer === null ? undefined : readList(answer.differ, (name) => readText(name), MOST_ROOTS)
-      if (answer?.why === 'map') membership.compare(next.peer)
-      this.#sync(next.peer, differ ?? [], MOST_TRIES)
+    this.#ctx.call(next.peer, body, TIMEOUT_US, (reply) => {
+      const differ = reply === null ? undefined : readList(reply.differ, (name) => readText(name), MAX_ROOTS_PER_REQUEST)
+      if (reply?.why === 'map') membership.reconcileWith(next.peer)
+      this.#sync(next.peer, differ ?? [], MAX_TRIES)
     })
   }
 
-  /** Whose turn it is, among those that answer and share something. */
-  #next(): { readonly peer: EndpointId; readonly roots: readonly (readonly [string, string])[] } | null {
-    const { membership, detector, random } = this.#house
+  /** Returns the next peer in the cycle that is up and shares a partition with this node. */
+  #nextPeer(): { readonly peer: EndpointId; readonly roots: readonly (readonly [string, string])[] } | null {
+    const { membership, detector, random } = this.#ctx
     for (let i = 0; i < 2 * membership.peers.length; i++) {
       if (this.#cycle.length === 0) this.#cycle = random.shuffle(membership.peers)
       const peer = this.#cycle.pop()
@@ -83,36 +82,42 @@ class AntiEntropy implements Part {
   }
 
   #rootsSharedWith(peer: EndpointId): readonly (readonly [string, string])[] {
-    const { id, membership, copies, transfers } = this.#house
+    const { id, membership, copies, transfers } = this.#ctx
     const { ring } = membership
     const shared: number[] = []
     for (let partition = 0; partition < ring.partitions; partition++) {
-      const homes = ring.homes(partition)
-      if (homes.includes(id) && homes.includes(peer) && transfers.arriving(partition) === null) shared.push(partition)
+      const replicas = ring.replicasOf(partition)
+      if (replicas.includes(id) && replicas.includes(peer) && transfers.substitutesFor(partition) === null) shared.push(partition)
     }
-    // Where one message does not hold them all, each round begins elsewhere.
-    const first = shared.length <= MOST_ROOTS ? 0 : (this.#rounds * MOST_ROOTS) % shared.length
-    const turned = [...shared.slice(first), ...shared.slice(0, first)].slice(0, MOST_ROOTS)
-    return turned.map((partition) => [ring.nameOf(partition), copies.tree(partition).root] as const)
+    // If the roots do not fit into one message, each round starts at a different offset.
+    const first = shared.length <= MAX_ROOTS_PER_REQUEST ? 0 : (this.#rounds * MAX_ROOTS_PER_REQUEST) % shared.length
+    const rotated = [...shared.slice(first), ...shared.slice(0, first)].slice(0, MAX_ROOTS_PER_REQUEST)
+    return rotated.map((partition) => [ring.nameOf(partition), copies.tree(partition).root] as const)
   }
 
-  /** One after the other. */
+  /** Syncs the partitions one at a time. */
   #sync(peer: EndpointId, partitions: readonly string[], tries: number): void {
     const [partition, ...others] = partitions
     if (partition === undefined) {
-      this.#underWay = false
+      this.#isSyncing = false
       return
     }
     const id = `a${++this.#sessions}`
-    startSession(this.#house, this.#names, id, { peer, partition, cause: 'merkle', pull: true, push: true, evenPartial: true }, (end) => {
-      if (end.kind === 'equal') this.#sync(peer, others, MOST_TRIES)
-      else if (end.why === 'busy' && tries > 1) this.#later(() => this.#sync(peer, partitions, tries - 1))
-      else if (end.why === 'silent' || end.why === 'map' || end.why === 'busy') this.#underWay = false
-      else this.#sync(peer, others, MOST_TRIES)
-    })
+    startSyncSession(
+      this.#ctx,
+      this.#names,
+      id,
+      { peer, partition, cause: 'merkle', pull: true, push: true, allowsIncomplete: true },
+      (end) => {
+        if (end.kind === 'equal') this.#sync(peer, others, MAX_TRIES)
+        else if (end.why === 'busy' && tries > 1) this.#retryLater(() => this.#sync(peer, partitions, tries - 1))
+        else if (end.why === 'silent' || end.why === 'map' || end.why === 'busy') this.#isSyncing = false
+        else this.#sync(peer, others, MAX_TRIES)
+      },
+    )
   }
 
-  #later(run: () => void): void {
-    this.#house.after(BUSY_US * (0.5 + this.#house.random.next()), run)
+  #retryLater(run: () => void): void {
+    this.#ctx.after(BUSY_RETRY_US * (0.5 + this.#ctx.random.next()), run)
   }
 }

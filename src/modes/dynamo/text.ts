@@ -1,61 +1,61 @@
-/** Words for people: lines of at most 80 columns, other people's bytes made harmless, numbers and their nouns. */
-import { alignedLines } from '../../machine/aligned.ts'
+/** Text formatting for the output of Dynamo's commands: tables and wrapping at 80 columns, sanitising, numbers and plurals. */
+import { alignColumns } from '../../machine/aligned.ts'
 
-export const WIDTH = 80
+export const LINE_WIDTH = 80
 
-/** The heading, then a line a row. Columns whose cells are all numbers or `-` stand right; the last is cut where the screen ends. */
-export function columns(heading: readonly string[], rows: readonly (readonly string[])[]): string[] {
+/** Formats a table with a heading. Numeric columns are right-aligned, and lines are truncated to the screen width. */
+export function formatTable(heading: readonly string[], rows: readonly (readonly string[])[]): string[] {
   const right = heading.map((_, i) => rows.length > 0 && rows.every((cells) => /^(?:[\d,.]+(?: %)?|-)$/.test(cells[i] ?? '')))
-  return alignedLines([heading, ...rows], (column) => right[column] === true).map((line) => cut(line, WIDTH))
+  return alignColumns([heading, ...rows], (column) => right[column] === true).map((line) => truncate(line, LINE_WIDTH))
 }
 
-/** Words in lines, what goes on standing in by two. */
-export function wrapped(text: string): string[] {
+/** Wraps text at word boundaries, and indents continuation lines by two spaces. */
+export function wrapText(text: string): string[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
     const last = lines.at(-1)
-    if (last !== undefined && cellsOf(last) + 1 + cellsOf(word) <= WIDTH) lines[lines.length - 1] = `${last} ${word}`
+    if (last !== undefined && displayWidthOf(last) + 1 + displayWidthOf(word) <= LINE_WIDTH) lines[lines.length - 1] = `${last} ${word}`
     else lines.push(lines.length === 0 ? word : `  ${word}`)
   }
-  return lines.map((line) => cut(line, WIDTH))
+  return lines.map((line) => truncate(line, LINE_WIDTH))
 }
 
-/** Other people's bytes: control characters are shown as a dot, and what is too long ends in an ellipsis. */
-export function shown(text: string, cells: number): string {
-  return cut(text.replace(/\p{Cc}/gu, '·'), cells)
+/** Makes untrusted text safe to print: replaces control characters with a dot, and truncates with an ellipsis. */
+export function sanitizeForDisplay(text: string, cells: number): string {
+  return truncate(text.replace(/\p{Cc}/gu, '·'), cells)
 }
 
-function cut(text: string, cells: number): string {
-  if (cellsOf(text) <= cells) return text
-  let kept = ''
+function truncate(text: string, cells: number): string {
+  if (displayWidthOf(text) <= cells) return text
+  let prefix = ''
   let width = 0
   for (const char of text) {
-    width += cellsOf(char)
+    width += displayWidthOf(char)
     if (width > cells - 1) break
-    kept += char
+    prefix += char
   }
-  return `${kept}…`
+  return `${prefix}…`
 }
 
-/** Punctuation and blocks that we draw with ourselves. */
+/** The punctuation and block characters in this project's own output, which are one cell wide. */
 const NARROW = /[\u2000-\u206f\u2500-\u259f]/
 
-/** Never fewer than a terminal takes: what may be wide counts as wide. */
-function cellsOf(text: string): number {
+/** Returns an upper bound on the terminal width: any character that may be wide counts as two cells. */
+function displayWidthOf(text: string): number {
   let width = 0
   for (const char of text) width += char < '\u1100' || NARROW.test(char) ? 1 : 2
   return width
 }
 
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${grouped(count)} ${count === 1 ? one : many}`
+export function plural(count: number, singular: string, many = `${singular}s`): string {
+  return `${formatCount(count)} ${count === 1 ? singular : many}`
 }
 
-/** 10000 as `10,000`. */
-export function grouped(count: number): string {
+/** Formats 10000 as `10,000`. */
+export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',')
 }
 
-export function percent(part: number): string {
-  return `${(100 * part).toFixed(1)} %`
+export function formatPercent(fraction: number): string {
+  return `${(100 * fraction).toFixed(1)} %`
 }

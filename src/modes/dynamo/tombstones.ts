@@ -1,14 +1,14 @@
-/** Deletes as copies: what holds nothing but tombstones, and whether it is old enough to go. */
-import type { Copy } from './versions.ts'
+/** Predicates for copies that contain only tombstones. */
+import type { KeyCopy } from './versions.ts'
 
-export function isDeleted({ versions }: Copy): boolean {
+export function isDeleted({ versions }: KeyCopy): boolean {
   return versions.length > 0 && versions.every(({ value }) => value === null)
 }
 
 /**
- * So old that it may be reaped: then it is no difference to anybody who has nothing of the key. Otherwise those who still have it
- * would give it back for ever to those who reaped it.
+ * Whether the copy has only tombstones past the grace period. Anti-entropy does not send such a copy to a node that lacks the key, or
+ * replicas would keep restoring each other's purged tombstones.
  */
-export function isReapable(copy: Copy, wallMs: number, graceUs: number): boolean {
+export function isPurgeable(copy: KeyCopy, wallMs: number, graceUs: number): boolean {
   return isDeleted(copy) && copy.versions.every((version) => wallMs - version.wallMs >= graceUs / 1000)
 }

@@ -1,51 +1,51 @@
-/** The sessions that move partitions, by name: no name twice at a time, not too many, and none at once after it failed. */
-import type { House } from './house.ts'
+/** Runs the sync sessions of partition transfers, with one session per name, a concurrency limit, and a backoff after a failure. */
+import type { NodeContext } from './house.ts'
 import type { PartitionNames } from './partition-names.ts'
-import { type SessionEnd, type SessionGoal, startSession } from './sync-session.ts'
+import { type SyncGoal, type SyncOutcome, startSyncSession } from './sync-session.ts'
 
-/** That this node drives at a time. */
-const MOST_SESSIONS = 4
-/** One that failed is tried again after about this. */
-const AGAIN_US = 250_000
+/** Maximum number of concurrent transfer sessions that this node initiates. */
+const MAX_SESSIONS = 4
+/** Mean delay before a failed session is retried. */
+const RETRY_US = 250_000
 
 export class TransferSessions {
-  readonly #house: House
+  readonly #ctx: NodeContext
   readonly #names: PartitionNames
-  /** Called when there may be room or reason for another. */
-  readonly #next: () => void
+  /** Called when a session ends or a backoff expires, so that the owner can start another. */
+  readonly #wake: () => void
   readonly #running = new Set<string>()
   readonly #notBefore = new Map<string, number>()
   #started = 0
 
-  constructor(house: House, names: PartitionNames, next: () => void) {
-    this.#house = house
+  constructor(ctx: NodeContext, names: PartitionNames, wake: () => void) {
+    this.#ctx = ctx
     this.#names = names
-    this.#next = next
+    this.#wake = wake
   }
 
-  /** Unique among this node's. */
+  /** Returns a session id that is unique on this node. */
   newId(): string {
     return `t${++this.#started}`
   }
 
-  forgetFailures(): void {
+  clearBackoffs(): void {
     this.#notBefore.clear()
   }
 
-  run(name: string, goal: SessionGoal, done: (end: SessionEnd) => void): void {
-    const { nowUs, random, membership } = this.#house
-    if (this.#running.has(name) || this.#running.size >= MOST_SESSIONS || nowUs < (this.#notBefore.get(name) ?? 0)) return
+  run(name: string, goal: SyncGoal, done: (outcome: SyncOutcome) => void): void {
+    const { nowUs, random, membership } = this.#ctx
+    if (this.#running.has(name) || this.#running.size >= MAX_SESSIONS || nowUs < (this.#notBefore.get(name) ?? 0)) return
     this.#running.add(name)
     const map = membership.ring.digest
-    startSession(this.#house, this.#names, this.newId(), goal, (end) => {
+    startSyncSession(this.#ctx, this.#names, this.newId(), goal, (outcome) => {
       this.#running.delete(name)
-      // Another map: what was found out is about the one before.
-      if (membership.ring.digest === map) done(end)
-      if (end.kind === 'equal' && end.skipped === 0) this.#next()
+      // Discard the outcome if the ring changed during the session.
+      if (membership.ring.digest === map) done(outcome)
+      if (outcome.kind === 'equal' && outcome.skipped === 0) this.#wake()
       else {
-        const delayUs = AGAIN_US * (0.5 + random.next())
-        this.#notBefore.set(name, this.#house.nowUs + delayUs)
-        this.#house.after(delayUs, this.#next)
+        const delayUs = RETRY_US * (0.5 + random.next())
+        this.#notBefore.set(name, this.#ctx.nowUs + delayUs)
+        this.#ctx.after(delayUs, this.#wake)
       }
     })
   }

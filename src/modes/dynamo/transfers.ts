@@ -1,143 +1,148 @@
 /**
- * Partitions on the move after the map has changed (§4.9, §6.2). What comes to a new home, or to one that lost its disk, is in incoming.ts.
- * Who is no home any more hands its copies to every current home, and drops them only when all of them have confirmed what it has: the
- * source deletes last.
+ * Moves partitions after a ring change (Dynamo §4.9, §6.2). A former replica pushes its copies to every current replica, and drops them
+ * only after all have confirmed. The receiving side is in incoming-partitions.ts.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import {
-  type Arrival,
-  type Arrivals,
-  arrivalsAfter,
-  arrivalsAfterLoss,
-  hasMetOne,
-  hasNothing,
-  keptBy,
-  keptElsewhere,
-  missing,
-  readArrivals,
-  showArrivals,
+  encodeIncompletePartitions,
+  hasMergedCompleteSource,
+  hasRecoveredNothing,
+  heldOnlyBy,
+  type IncompletePartition,
+  type IncompletePartitions,
+  incompleteAfterDiskLoss,
+  incompleteAfterRingChange,
+  parseIncompletePartitions,
+  unmergedSources,
+  unownedPartitions,
 } from './arrivals.ts'
-import type { House, StoredRecord, Transfers } from './house.ts'
-import { Incoming } from './incoming.ts'
-import { fitting, type Item } from './items.ts'
-import { serveNodes } from './nodes-only.ts'
+import type { DynamoRecord, NodeContext, TransferState } from './house.ts'
+import { IncomingPartitions } from './incoming.ts'
+import { type CopyItem, takeBatch } from './items.ts'
+import { servePeers } from './nodes-only.ts'
 import { PartitionNames } from './partition-names.ts'
-import type { Part } from './parts.ts'
-import type { WholeRing } from './ring/build.ts'
+import type { NodeComponent } from './parts.ts'
+import type { PartitionedRing } from './ring/build.ts'
 import { situations } from './situations.ts'
-import type { SessionGoal } from './sync-session.ts'
+import type { SyncGoal } from './sync-session.ts'
 import { TransferSessions } from './transfer-sessions.ts'
 
-const LOOK_US = 500_000
-/** What may go is written down a little later, many at a time. */
-const PERSIST_US = 100_000
-/** A home that confirmed longer ago may have lost its disk since: before anything is dropped it is asked again. */
-const CONFIRMED_US = 10_000_000
+const POLL_US = 500_000
+/** Confirmed partitions are recorded and dropped in batches, after this delay. */
+const DROP_DELAY_US = 100_000
+/** An older confirmation must be renewed before the drop, because the replica may have lost its disk since. */
+const CONFIRMATION_TTL_US = 10_000_000
 
 interface Confirmation {
-  /** Of our tree when the home had all of it. */
+  /** The local Merkle root at the time that the replica confirmed all the data. */
   readonly root: string
   readonly atUs: number
 }
 
-export function createTransfers(house: House): Transfers & Part {
-  return new PartitionTransfers(house)
+export function createTransfers(ctx: NodeContext): TransferState & NodeComponent {
+  return new PartitionTransfers(ctx)
 }
 
-export class PartitionTransfers implements Transfers, Part {
-  readonly #house: House
+export class PartitionTransfers implements TransferState, NodeComponent {
+  readonly #ctx: NodeContext
   readonly #names: PartitionNames
-  readonly #incoming: Incoming
-  /** Handed over under this map, to these homes: under the next one it is not whole here. */
-  readonly #handedOver = new Map<string, Arrival>()
-  /** By partition and home. Void with another map. */
+  readonly #incoming: IncomingPartitions
+  /** The partitions handed off under the current ring. They count as incomplete here after the next ring change. */
+  readonly #handedOff = new Map<string, IncompletePartition>()
+  /** Confirmations by partition and replica, cleared on every ring change. */
   readonly #confirmed = new Map<string, Confirmation>()
   readonly #sessions: TransferSessions
   #hasMap = false
-  #isLooking = false
-  #isLettingGo = false
+  #isPollScheduled = false
+  #isDropScheduled = false
 
-  constructor(house: House) {
-    this.#house = house
-    this.#names = new PartitionNames(house)
-    this.#sessions = new TransferSessions(house, this.#names, () => this.#soon())
-    this.#incoming = new Incoming(house, this.#names, this.#sessions, () => this.#soon())
-    // A leaver asks: only when all know that it left, and nobody needs it, does it go.
-    serveNodes(house, 'goodbye', (from, _body, answer) => {
-      const known = !house.membership.ring.members.includes(from)
-      answer({ type: 'goodbye', known, waits: this.#incoming.waitsFor(from) }, house.membership.position)
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    this.#names = new PartitionNames(ctx)
+    this.#sessions = new TransferSessions(ctx, this.#names, () => this.#pollSoon())
+    this.#incoming = new IncomingPartitions(ctx, this.#names, this.#sessions, () => this.#pollSoon())
+    // A leaving node exits only after all members report that they know of its leave and need no data from it.
+    servePeers(ctx, 'goodbye', (from, _body, reply) => {
+      const known = !ctx.membership.ring.members.includes(from)
+      reply({ type: 'goodbye', known, waits: this.#incoming.waitsFor(from) }, ctx.membership.position)
     })
   }
 
-  recover(record: StoredRecord): void {
+  recover(record: DynamoRecord): void {
     if (record.kind !== 'map') return
-    this.#incoming.begin(readArrivals(record.arriving) ?? new Map())
+    this.#incoming.reset(parseIncompletePartitions(record.arriving) ?? new Map())
     this.#hasMap = true
   }
 
   begin(lostDisk: boolean): void {
-    const { membership, id } = this.#house
+    const { membership, id } = this.#ctx
     this.#incoming.lostDisk = lostDisk
-    // What it has acknowledged is gone: until it has it again, its answers count towards no read. A map written since knows what came.
+    // After a disk loss the node must not count towards read quorums until it is refilled. A map record written since then has the
+    // progress.
     if (lostDisk && !this.#hasMap && membership.ring.members.length > 0) {
       reached(situations.refillStarted)
-      this.#incoming.begin(arrivalsAfterLoss(id, membership.ring))
+      this.#incoming.reset(incompleteAfterDiskLoss(id, membership.ring))
       membership.persist()
     }
     membership.onChange((before, now, skipped) => {
-      // It has lost the map as well, and hears from others what it is a home of: who kept that by the old map may be long rid of it.
-      const isNews = lostDisk && hasNothing(id, before, this.#incoming.all)
-      const notWhole = new Map([...(skipped ? keptElsewhere(id, before) : []), ...this.#notWhole()])
-      this.#incoming.begin(isNews ? arrivalsAfterLoss(id, now, this.#ringsToSearch()) : arrivalsAfter(id, before, now, notWhole))
-      this.#handedOver.clear()
+      // The map was lost with the disk. The replicas of the outdated initial ring may have dropped the data long ago, so refill from the
+      // new ring.
+      const needsFullRefill = lostDisk && hasRecoveredNothing(id, before, this.#incoming.all)
+      const incomplete = new Map([...(skipped ? unownedPartitions(id, before) : []), ...this.#incomplete()])
+      this.#incoming.reset(
+        needsFullRefill ? incompleteAfterDiskLoss(id, now, this.#ringsToSearch()) : incompleteAfterRingChange(id, before, now, incomplete),
+      )
+      this.#handedOff.clear()
       this.#confirmed.clear()
-      this.#sessions.forgetFailures()
-      this.#soon()
+      this.#sessions.clearBackoffs()
+      this.#pollSoon()
     })
-    this.#wait()
+    this.#schedulePoll()
   }
 
-  /** A write of W = 1 may be with a former home alone, which still hands it over. Of any other write a home beside this one knows. */
-  #ringsToSearch(): readonly WholeRing[] {
-    const { options, membership } = this.#house
-    return options.quorum === 'strict' && options.w === 1 ? membership.ringsBefore() : []
+  /**
+   * With W = 1, a write may exist only on a former replica that is still handing it off. With a larger W, a current replica knows of it.
+   */
+  #ringsToSearch(): readonly PartitionedRing[] {
+    const { options, membership } = this.#ctx
+    return options.quorum === 'strict' && options.w === 1 ? membership.previousRings() : []
   }
 
-  hasHandedOver(partition: number): boolean {
-    return this.#handedOver.has(this.#house.membership.ring.nameOf(partition))
+  hasHandedOff(partition: number): boolean {
+    return this.#handedOff.has(this.#ctx.membership.ring.nameOf(partition))
   }
 
-  arriving(partition: number): readonly EndpointId[] | null {
-    return this.#incoming.of(partition)?.inPlace ?? null
+  substitutesFor(partition: number): readonly EndpointId[] | null {
+    return this.#incoming.get(partition)?.substitutes ?? null
   }
 
-  missing(partition: number): readonly EndpointId[] {
-    const arrival = this.#incoming.of(partition)
-    return arrival === null ? [] : missing(arrival)
+  unmergedSources(partition: number): readonly EndpointId[] {
+    const entry = this.#incoming.get(partition)
+    return entry === null ? [] : unmergedSources(entry)
   }
 
-  countsUpTo(partition: number): number {
-    return this.#incoming.countsUpTo(partition)
+  maxReadQuorum(partition: number): number {
+    return this.#incoming.maxReadQuorum(partition)
   }
 
-  countsInWritesUpTo(partition: number): number {
-    return this.#incoming.countsInWritesUpTo(partition)
+  maxWriteQuorum(partition: number): number {
+    return this.#incoming.maxWriteQuorum(partition)
   }
 
-  countsIfSloppy(partition: number): boolean {
-    return this.#incoming.countsIfSloppy(partition)
+  countsInSloppyRead(partition: number): boolean {
+    return this.#incoming.countsInSloppyRead(partition)
   }
 
-  /** Whoever gave it a partition had the same map (sync-session.ts). */
+  /** A completed sync session confirms the map, because both sides must have the same digest. */
   get isMapConfirmed(): boolean {
     const { all, lostDisk } = this.#incoming
-    const { membership, options } = this.#house
-    // Where each key has one home nobody gives anything back.
+    const { membership, options } = this.#ctx
+    // With N = 1 no other replica can refill this node, so gossip has to confirm the map.
     if (lostDisk && options.n === 1) return membership.isShared || membership.peers.length === 0
-    if (!lostDisk || all.size === 0 || [...all.values()].some(hasMetOne)) return true
-    return !hasNothing(this.#house.id, membership.ring, all)
+    if (!lostDisk || all.size === 0 || [...all.values()].some(hasMergedCompleteSource)) return true
+    return !hasRecoveredNothing(this.#ctx.id, membership.ring, all)
   }
 
   get uncounted(): number {
@@ -149,7 +154,7 @@ export class PartitionTransfers implements Transfers, Part {
   }
 
   get outgoing(): number {
-    return this.#displaced().reduce((sum, partition) => sum + this.#house.copies.keysIn(partition).length, 0)
+    return this.#displaced().reduce((sum, partition) => sum + this.#ctx.copies.keysIn(partition).length, 0)
   }
 
   get waitsFor(): readonly EndpointId[] {
@@ -157,104 +162,111 @@ export class PartitionTransfers implements Transfers, Part {
   }
 
   get record(): unknown {
-    return showArrivals(this.#notWhole())
+    return encodeIncompletePartitions(this.#incomplete())
   }
 
-  #notWhole(): Arrivals {
-    return new Map([...this.#incoming.all, ...this.#handedOver])
+  #incomplete(): IncompletePartitions {
+    return new Map([...this.#incoming.all, ...this.#handedOff])
   }
 
-  // -- what there is to do
+  // -- scheduling
 
-  /** Partitions of which this node keeps copies without being a home of them. */
+  /** Returns the partitions that this node stores keys in, but no longer replicates. */
   #displaced(): readonly number[] {
-    const { membership, copies, id } = this.#house
-    return copies.partitions().filter((partition) => !membership.ring.homes(partition).includes(id))
+    const { membership, copies, id } = this.#ctx
+    return copies.partitions().filter((partition) => !membership.ring.replicasOf(partition).includes(id))
   }
 
-  #wait(): void {
-    this.#house.after(LOOK_US, () => {
-      this.#wait()
-      this.#look()
+  #schedulePoll(): void {
+    this.#ctx.after(POLL_US, () => {
+      this.#schedulePoll()
+      this.#poll()
     })
   }
 
-  #soon(): void {
-    if (this.#isLooking) return
-    this.#isLooking = true
-    this.#house.after(0, () => {
-      this.#isLooking = false
-      this.#look()
+  #pollSoon(): void {
+    if (this.#isPollScheduled) return
+    this.#isPollScheduled = true
+    this.#ctx.after(0, () => {
+      this.#isPollScheduled = false
+      this.#poll()
     })
   }
 
-  #look(): void {
+  #poll(): void {
     this.#incoming.fetch()
-    for (const partition of this.#displaced()) this.#handOver(partition)
+    for (const partition of this.#displaced()) this.#handOff(partition)
   }
 
-  // -- going
+  // -- handoff
 
-  #handOver(partition: number): void {
-    const { membership, detector } = this.#house
+  #handOff(partition: number): void {
+    const { membership, detector } = this.#ctx
     const { ring } = membership
     const name = ring.nameOf(partition)
-    const homes = ring.homes(partition)
-    if (homes.length === 0) return
-    if (this.#house.bug === 'delete-first') {
-      this.#deleteFirst(partition, homes)
+    const replicas = ring.replicasOf(partition)
+    if (replicas.length === 0) return
+    if (this.#ctx.bug === 'delete-first') {
+      this.#deleteFirst(partition, replicas)
       return
     }
-    const open = this.#unconfirmed(partition)
-    if (open.length === 0) this.#letGoSoon()
-    for (const home of open.filter((one) => detector.isUp(one))) {
-      const goal: SessionGoal = { peer: home, partition: name, cause: 'transfer', pull: false, push: true, evenPartial: true }
-      this.#sessions.run(`out ${name} ${home}`, goal, (end) => {
-        if (end.kind === 'equal' && end.skipped === 0) this.#confirmed.set(`${name} ${home}`, { root: end.root, atUs: this.#house.nowUs })
+    const unconfirmed = this.#unconfirmed(partition)
+    if (unconfirmed.length === 0) this.#scheduleDrop()
+    for (const replica of unconfirmed.filter((candidate) => detector.isUp(candidate))) {
+      const goal: SyncGoal = { peer: replica, partition: name, cause: 'transfer', pull: false, push: true, allowsIncomplete: true }
+      this.#sessions.run(`out ${name} ${replica}`, goal, (outcome) => {
+        if (outcome.kind === 'equal' && outcome.skipped === 0)
+          this.#confirmed.set(`${name} ${replica}`, { root: outcome.root, atUs: this.#ctx.nowUs })
       })
     }
   }
 
-  /** The current homes that have not had, under this same map, all that is here now. Once all had it: those of which that is long ago. */
+  /**
+   * Returns the replicas that have not confirmed the current data under the current ring. If all have, returns those whose confirmation has
+   * expired.
+   */
   #unconfirmed(partition: number): readonly EndpointId[] {
-    const { membership, copies, nowUs, bug } = this.#house
+    const { membership, copies, nowUs, bug } = this.#ctx
     const [name, { root }] = [membership.ring.nameOf(partition), copies.tree(partition)]
-    const homes = membership.ring.homes(partition)
-    const open = homes.filter((home) => this.#confirmed.get(`${name} ${home}`)?.root !== root)
-    if (open.length > 0 || bug === 'old-confirmation') return open
-    return homes.filter((home) => nowUs - (this.#confirmed.get(`${name} ${home}`)?.atUs ?? 0) > CONFIRMED_US)
+    const replicas = membership.ring.replicasOf(partition)
+    const unconfirmed = replicas.filter((replica) => this.#confirmed.get(`${name} ${replica}`)?.root !== root)
+    if (unconfirmed.length > 0 || bug === 'old-confirmation') return unconfirmed
+    return replicas.filter((replica) => nowUs - (this.#confirmed.get(`${name} ${replica}`)?.atUs ?? 0) > CONFIRMATION_TTL_US)
   }
 
-  /** What every home has. That it was here is recorded first: who asks for it under a later map must not take nothing for all there is. */
-  #letGoSoon(): void {
-    if (this.#isLettingGo) return
-    this.#isLettingGo = true
-    this.#house.after(PERSIST_US, () => {
-      this.#isLettingGo = false
-      const { membership } = this.#house
+  /**
+   * Drops the partitions that all replicas have confirmed. The handoff is persisted first, so that a node that asks under a later ring does
+   * not conclude that they were empty.
+   */
+  #scheduleDrop(): void {
+    if (this.#isDropScheduled) return
+    this.#isDropScheduled = true
+    this.#ctx.after(DROP_DELAY_US, () => {
+      this.#isDropScheduled = false
+      const { membership } = this.#ctx
       const { ring } = membership
-      const going = this.#displaced().filter((partition) => ring.members.length > 0 && this.#unconfirmed(partition).length === 0)
-      if (going.length === 0) return
-      for (const partition of going) this.#handedOver.set(ring.nameOf(partition), keptBy(ring.homes(partition)))
+      const confirmed = this.#displaced().filter((partition) => ring.members.length > 0 && this.#unconfirmed(partition).length === 0)
+      if (confirmed.length === 0) return
+      for (const partition of confirmed) this.#handedOff.set(ring.nameOf(partition), heldOnlyBy(ring.replicasOf(partition)))
       membership.persist()
-      for (const partition of going) this.#drop(partition)
+      for (const partition of confirmed) this.#drop(partition)
     })
   }
 
   #drop(partition: number): void {
-    const { membership, copies } = this.#house
+    const { membership, copies } = this.#ctx
     const keys = copies.keysIn(partition)
     for (const key of keys) copies.drop(key)
     reached(situations.partitionHandedOver)
-    this.#house.count('partitions-handed-over')
-    this.#house.emit('handed-over', { partition: membership.ring.nameOf(partition), keys: keys.length })
+    this.#ctx.count('partitions-handed-over')
+    this.#ctx.emit('handed-over', { partition: membership.ring.nameOf(partition), keys: keys.length })
   }
 
-  /** The known-bad variant: deleted here, and then sent, once. */
-  #deleteFirst(partition: number, homes: readonly EndpointId[]): void {
-    const { membership, copies } = this.#house
+  /** The known-bad variant `delete-first`: drops the partition, then sends it once without waiting for a confirmation. */
+  #deleteFirst(partition: number, replicas: readonly EndpointId[]): void {
+    const { membership, copies } = this.#ctx
     const { ring } = membership
-    const items = copies.keysIn(partition).flatMap((key): readonly Item[] => {
+    const items = copies.keysIn(partition).flatMap((key): readonly CopyItem[] => {
       const copy = copies.get(key)
       return copy === null ? [] : [[key, copy]]
     })
@@ -263,9 +275,9 @@ export class PartitionTransfers implements Transfers, Part {
       session: this.#sessions.newId(),
       partition: ring.nameOf(partition),
       map: ring.digest,
-      items: fitting(items),
+      items: takeBatch(items),
       cause: 'transfer',
     }
-    for (const home of homes) this.#house.tell(home, { ...body, type: 'sync-give' })
+    for (const replica of replicas) this.#ctx.send(replica, { ...body, type: 'sync-give' })
   }
 }

@@ -1,65 +1,66 @@
-/**
- * What a node keeps of a key, whatever the way versions are told apart. Copies are plain data and never change in place: they travel
- * in messages and log records as they are.
- */
+/** The data model that all versioning schemes share. Copies are immutable plain data, used as they are in messages and log records. */
 
-/** Events of each actor, counted from 1: `{ n1: 2, 'n4.3': 1 }`. */
-export type Clock = Readonly<Record<string, number>>
+/** The event counter of each actor, starting at 1: `{ n1: 2, 'n4.3': 1 }`. */
+export type VectorClock = Readonly<Record<string, number>>
 
-/** One event: the n-th of an actor on this key. */
+/** A single event: the n-th write by an actor on one key. */
 export interface Dot {
   readonly actor: string
   readonly n: number
 }
 
-/** A set of events: all up to `clock`, and those of `dots` beyond it. */
-export interface Causality {
-  readonly clock: Clock
+/** A set of events: all those covered by `clock`, plus the non-contiguous `dots`. */
+export interface CausalContext {
+  readonly clock: VectorClock
   readonly dots: readonly Dot[]
 }
 
-export interface Version {
-  /** The event that made it. */
+export interface ValueVersion {
+  /** The event that created this version. */
   readonly dot: Dot
-  /** `classic`: the version's own clock, its dot included. Empty otherwise. */
-  readonly clock: Clock
-  /** Null is a tombstone. */
+  /** With `versions=classic`, the version's own vector clock, including its dot. Empty in the other schemes. */
+  readonly clock: VectorClock
+  /** The value, or null for a tombstone. */
   readonly value: string | null
-  /** The write that made it, named by its client: `c1.4`. The same write minted twice (a retry) has one name and two dots. */
+  /** The client's id for the write, such as `c1.4`. A retried write can have two versions with the same id and different dots. */
   readonly op: string
-  /** The coordinator's wall clock: decides in `lww`, and the age of a tombstone. */
+  /** The coordinator's wall clock time. It picks the winner in `lww`, and gives a tombstone its age. */
   readonly wallMs: number
 }
 
-export interface Copy {
-  /** Everything this copy has seen, values long replaced included. */
-  readonly seen: Causality
-  /** Newest last; more than one are siblings. */
-  readonly versions: readonly Version[]
+/** One node's state of one key (an "object" in Riak): its causal history and its current versions. */
+export interface KeyCopy {
+  /** All events that this copy has seen, including superseded ones. */
+  readonly seen: CausalContext
+  /** The current versions, newest last. Two or more are siblings. */
+  readonly versions: readonly ValueVersion[]
 }
 
-export interface Write {
-  /** What the client held of the key; null: nothing, so the write makes a sibling of whatever is there. */
-  readonly context: Causality | null
+export interface VersionedWrite {
+  /** The client's causal context. With null (a blind write), the new version becomes a sibling of all existing ones. */
+  readonly context: CausalContext | null
   readonly value: string | null
   readonly op: string
-  /** Who mints the event. Never used again once its owner has forgotten what it minted. */
+  /** The actor id for the new dot. A node must not reuse an id whose counter it has forgotten. */
   readonly actor: string
   readonly wallMs: number
 }
 
 /**
- * One way to tell versions apart (setting `versions`). All pure; `merge` is commutative and idempotent. It is associative too, but for
- * `dotted` where one write was minted twice (a retry): its second event goes in a merge in which the first one goes, and stays in one
- * that finds the first gone already, until it meets a copy that has both or neither. Copies still converge once all have met all.
+ * A versioning scheme, chosen by the setting `versions`. All functions are pure, and `merge` is commutative and idempotent. It is also
+ * associative, except in `dotted` for a retried write with two dots: the duplicate is dropped only by a merge that sees the other dot being
+ * superseded. Copies still converge once all have been merged with each other.
  */
 export interface Versioning {
-  readonly empty: Copy
-  /** The copy after a client's write, and what that client holds now: its context and the event it made, no sibling it has not seen. */
-  write(copy: Copy, write: Write): { readonly copy: Copy; readonly context: Causality }
-  merge(a: Copy, b: Copy): Copy
-  /** What a client that read all of this copy's versions holds. */
-  contextOf(copy: Copy): Causality
-  /** Equal for equal copies, whatever the order things came in. Node-local facts are left out. */
-  digest(copy: Copy): string
+  readonly empty: KeyCopy
+  /**
+   * Applies a client's write. Returns the new copy and the client's new context, which covers its old context and the new dot, but no
+   * unseen sibling.
+   */
+  write(copy: KeyCopy, write: VersionedWrite): { readonly copy: KeyCopy; readonly context: CausalContext }
+  merge(a: KeyCopy, b: KeyCopy): KeyCopy
+  /** Returns the context for a client that has read all versions of this copy. */
+  contextOf(copy: KeyCopy): CausalContext
+  /** Returns a hash that is equal for equal copies, regardless of merge order. */
+  digest(copy: KeyCopy): string
 }

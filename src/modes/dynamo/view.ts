@@ -1,55 +1,63 @@
-/** How the lab sees a Dynamo cluster: the subjects of `expect`, and what is not whole in the nodes' own eyes. */
+/** The lab's summary of a Dynamo cluster: the subjects of `expect`, and the health concerns that the nodes themselves report. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { some } from '../../machine/ids.ts'
-import type { ClusterPort, Concern, KeySubjectSpec, NodeView, Settings, StatusFact, SubjectSpec, Summary } from '../mode.ts'
-import { seenOf } from './cluster-view.ts'
-import { healedBy } from './commands/repairs.ts'
-import type { Peek } from './inspect.ts'
-import { mapView } from './predict-maps.ts'
-import { membersOf } from './ring/history.ts'
-import { type DynamoStatus, historyOf, whoCounts } from './status.ts'
+import { abbreviateIds } from '../../machine/ids.ts'
+import type {
+  ClusterInspector,
+  ClusterSummary,
+  HealthConcern,
+  KeySubjectSpec,
+  NodeView,
+  Settings,
+  StatusFact,
+  SubjectSpec,
+} from '../mode.ts'
+import { liveStatusesOf } from './cluster-view.ts'
+import { repairCausesOf } from './commands/repairs.ts'
+import type { KeyPeek } from './inspect.ts'
+import { cachedRingViewOf } from './predict-maps.ts'
+import { ringMembersOf } from './ring/history.ts'
+import { affectedQuorumLabel, type DynamoStatus, mergedHistoryOf } from './status.ts'
 
-/** Older statuses say nothing about now. */
+/** Statuses older than this are ignored as stale. */
 const FRESH_MS = 1_500
 
-function fresh(nodes: readonly NodeView[]): readonly DynamoStatus[] {
-  return seenOf(nodes.filter(({ statusAgeMs }) => statusAgeMs <= FRESH_MS)).map(({ status }) => status)
+function freshStatuses(nodes: readonly NodeView[]): readonly DynamoStatus[] {
+  return liveStatusesOf(nodes.filter(({ statusAgeMs }) => statusAgeMs <= FRESH_MS)).map(({ status }) => status)
 }
 
-/** How many different maps there are: 1 when all agree. */
-function mapsOf(statuses: readonly DynamoStatus[]): number {
+function countDistinctMaps(statuses: readonly DynamoStatus[]): number {
   return new Set(statuses.map(({ mapDigest }) => mapDigest)).size
 }
 
-export function hintsOf({ hints }: DynamoStatus): number {
+export function totalHintsOf({ hints }: DynamoStatus): number {
   return Object.values(hints).reduce((sum, count) => sum + count, 0)
 }
 
-/** Enough of a map's digest to tell maps apart by eye. */
-export function shortMap(digest: string): string {
+/** Returns a prefix of a map digest, long enough for a user to tell maps apart. */
+export function shortDigest(digest: string): string {
   return digest.slice(0, 4)
 }
 
-function aboutNode(name: string, help: string, read: (status: DynamoStatus) => string | number | null): SubjectSpec {
+function nodeSubject(name: string, help: string, read: (status: DynamoStatus) => string | number | null): SubjectSpec {
   return {
     name,
     args: 'node',
     help,
     read: (nodes, id) => {
-      const found = seenOf(nodes).find((seen) => seen.id === id)
+      const found = liveStatusesOf(nodes).find((report) => report.id === id)
       return found === undefined ? null : read(found.status)
     },
   }
 }
 
-export const subjects: readonly SubjectSpec[] = [
+export const dynamoSubjects: readonly SubjectSpec[] = [
   {
     name: 'members',
     args: 'none',
     help: 'how many nodes the ring has, by all that any live node knows',
     read: (nodes) => {
-      const statuses = fresh(nodes)
-      return statuses.length === 0 ? null : membersOf(historyOf(statuses)).length
+      const statuses = freshStatuses(nodes)
+      return statuses.length === 0 ? null : ringMembersOf(mergedHistoryOf(statuses)).length
     },
   },
   {
@@ -57,142 +65,148 @@ export const subjects: readonly SubjectSpec[] = [
     args: 'none',
     help: 'how many different maps the live nodes have; 1 when all agree',
     read: (nodes) => {
-      const statuses = fresh(nodes)
-      return statuses.length === 0 ? null : mapsOf(statuses)
+      const statuses = freshStatuses(nodes)
+      return statuses.length === 0 ? null : countDistinctMaps(statuses)
     },
   },
-  aboutNode('keys', 'keys of which it keeps a copy, deleted ones that are not reaped among them', ({ keys }) => keys),
-  aboutNode('hints', 'copies it keeps for homes that were away', hintsOf),
-  aboutNode('down', 'the nodes that it thinks are down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
-  aboutNode('incoming', 'partitions it became a home of and has not received whole', ({ incoming }) => incoming),
-  aboutNode(
+  nodeSubject('keys', 'keys of which it keeps a copy, deleted ones that are not reaped among them', ({ keys }) => keys),
+  nodeSubject('hints', 'copies it keeps for homes that were away', totalHintsOf),
+  nodeSubject('down', 'the nodes that it thinks are down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
+  nodeSubject('incoming', 'partitions it became a home of and has not received whole', ({ incoming }) => incoming),
+  nodeSubject(
     'uncounted',
     'partitions of its own in which reads do not count it yet, or strict writes: too few others have told it what they have',
     ({ uncounted }) => uncounted ?? 0,
   ),
-  aboutNode('outgoing', 'copies it keeps until their new homes confirm them', ({ outgoing }) => outgoing),
-  aboutNode('unsynced', 'writes in its buffer, not on the disk yet', ({ unsynced }) => unsynced),
-  aboutNode('map', 'its map, by the first digits of its digest', ({ mapDigest }) => shortMap(mapDigest)),
+  nodeSubject('outgoing', 'copies it keeps until their new homes confirm them', ({ outgoing }) => outgoing),
+  nodeSubject('unsynced', 'writes in its buffer, not on the disk yet', ({ unsynced }) => unsynced),
+  nodeSubject('map', 'its map, by the first digits of its digest', ({ mapDigest }) => shortDigest(mapDigest)),
 ]
 
-export const keySubjects: readonly KeySubjectSpec[] = [
+export const dynamoKeySubjects: readonly KeySubjectSpec[] = [
   {
     name: 'healed',
     help: 'what healed copies of the key, each way once: hint, read-repair, merkle, transfer',
-    read: healedBy,
+    read: repairCausesOf,
   },
   {
     name: 'siblings',
     help: 'the most versions of the key that any node keeps side by side, deletes among them',
-    read: async (port, key) => highest(await peekAll(port, key)),
+    read: async (port, key) => maxSiblingsOf(await peekAllNodes(port, key)),
   },
   {
     name: 'copies',
     help: 'how many nodes keep a copy of the key, hints aside',
     read: async (port, key) => {
-      const answers = await peekAll(port, key)
+      const answers = await peekAllNodes(port, key)
       return answers.length === 0 ? null : answers.filter(({ answer }) => answer.siblings > 0).length
     },
   },
 ]
 
-function highest(answers: readonly { readonly answer: Peek }[]): number | null {
+function maxSiblingsOf(answers: readonly { readonly answer: KeyPeek }[]): number | null {
   return answers.length === 0 ? null : Math.max(...answers.map(({ answer }) => answer.siblings))
 }
 
-/** Every live node's own copy; those that do not answer are left out. */
-export async function peekAll(port: ClusterPort, key: string): Promise<readonly { readonly id: EndpointId; readonly answer: Peek }[]> {
+/** Returns each live node's own copy of the key. Nodes that do not reply are left out. */
+export async function peekAllNodes(
+  port: ClusterInspector,
+  key: string,
+): Promise<readonly { readonly id: EndpointId; readonly answer: KeyPeek }[]> {
   const live = port.nodes().filter(({ state }) => state === 'live')
   const answers = await Promise.all(live.map(async ({ id }) => ({ id, answer: await port.inspect(id, { what: 'peek', key }) })))
   return answers.flatMap(({ id, answer }) => (isPeek(answer) ? [{ id, answer }] : []))
 }
 
-function isPeek(answer: unknown): answer is Peek {
-  return typeof answer === 'object' && answer !== null && 'siblings' in answer && 'versions' in answer
+function isPeek(reply: unknown): reply is KeyPeek {
+  return typeof reply === 'object' && reply !== null && 'siblings' in reply && 'versions' in reply
 }
 
-export function summarize(nodes: readonly NodeView[], settings?: Settings): Summary {
-  const statuses = fresh(nodes)
-  const waiting = statuses.reduce((sum, status) => sum + hintsOf(status), 0)
-  const maps = mapsOf(statuses)
-  const uncounted = uncountedIn(statuses)
+export function summarizeDynamoCluster(nodes: readonly NodeView[], settings?: Settings): ClusterSummary {
+  const statuses = freshStatuses(nodes)
+  const waiting = statuses.reduce((sum, status) => sum + totalHintsOf(status), 0)
+  const maps = countDistinctMaps(statuses)
+  const uncounted = refillingNodesOf(statuses)
   return {
     leader: null,
     term: null,
-    concern: concernOf(statuses, downBy(statuses), whoCounts(settings ?? {})),
+    concern: concernOf(statuses, suspectedMembersOf(statuses), affectedQuorumLabel(settings ?? {})),
     facts: [
-      ...(settings === undefined || statuses.length === 0 ? [] : [worstPartition(nodes, statuses, settings)]),
+      ...(settings === undefined || statuses.length === 0 ? [] : [worstPartitionFact(nodes, statuses, settings)]),
       { name: 'hints', value: String(waiting), ...(waiting > 0 ? { warn: true } : {}) },
-      ...(uncounted.length > 0 ? [{ name: 'refilling', value: some(uncounted), warn: true } as const] : []),
+      ...(uncounted.length > 0 ? [{ name: 'refilling', value: abbreviateIds(uncounted), warn: true } as const] : []),
       ...(maps > 1 ? [{ name: 'maps', value: String(maps), warn: true } as const] : []),
     ],
   }
 }
 
-/** Nodes that came back empty, and that reads or strict writes do not count yet. */
-function uncountedIn(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
+/** Returns the nodes that came back empty and do not count towards all quorums yet. */
+function refillingNodesOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
   return statuses.filter(({ uncounted = 0 }) => uncounted > 0).map(({ id }) => id)
 }
 
-/** How many homes of a partition the node that reaches the fewest of them still reaches, by its own map and its own word. */
-function worstPartition(nodes: readonly NodeView[], statuses: readonly DynamoStatus[], settings: Settings): StatusFact {
+/** Finds the smallest number of reachable replicas of any partition, by each node's own ring and failure detector. */
+function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly DynamoStatus[], settings: Settings): StatusFact {
   const stopped = nodes.filter(({ state }) => state !== 'live').map(({ id }) => id)
-  // Most nodes have the same map and take the same ones to be down.
-  const alike = new Map(statuses.map((status) => [`${status.mapDigest} ${[...status.down].sort().join()}`, status]))
-  let [fewest, all] = [Number.POSITIVE_INFINITY, 0]
-  for (const { history, down } of alike.values()) {
-    const away = new Set([...down, ...stopped])
-    for (const { homes } of mapView(history, settings).groups) {
-      const reached = homes.filter((home) => !away.has(home)).length
-      if (reached < fewest) [fewest, all] = [reached, homes.length]
+  // Deduplicate first, since most nodes have the same ring and the same down list.
+  const distinctViews = new Map(statuses.map((status) => [`${status.mapDigest} ${[...status.down].sort().join()}`, status]))
+  let [minReached, all] = [Number.POSITIVE_INFINITY, 0]
+  for (const { history, down } of distinctViews.values()) {
+    const unavailable = new Set([...down, ...stopped])
+    for (const { replicas } of cachedRingViewOf(history, settings).groups) {
+      const reached = replicas.filter((replica) => !unavailable.has(replica)).length
+      if (reached < minReached) [minReached, all] = [reached, replicas.length]
     }
   }
-  return { name: 'worst', value: `ring partition ${fewest}/${all} homes`, ...(fewest < all ? { warn: true } : {}) }
+  return { name: 'worst', value: `ring partition ${minReached}/${all} homes`, ...(minReached < all ? { warn: true } : {}) }
 }
 
-/** Members that somebody else takes to be down. */
-function downBy(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
+/** Returns the members that at least one other node considers down. */
+function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
   const down = new Set(statuses.flatMap((status) => status.down.filter((peer) => status.members.includes(peer))))
   return [...down].sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
 }
 
-/** The one node that several others miss, or that misses several others, where nobody else misses anybody who still speaks. */
-function cutOff(statuses: readonly DynamoStatus[]): EndpointId | null {
-  const speaking = new Set(statuses.map(({ id }) => id))
-  const pairs = statuses.flatMap(({ id, down }) => down.filter((peer) => speaking.has(peer)).map((peer) => [id, peer]))
+/**
+ * Returns the node involved in every suspicion among the reporting nodes, if it is cut off from several of them. Otherwise returns null.
+ */
+function findIsolatedNode(statuses: readonly DynamoStatus[]): EndpointId | null {
+  const reporting = new Set(statuses.map(({ id }) => id))
+  const pairs = statuses.flatMap(({ id, down }) => down.filter((peer) => reporting.has(peer)).map((peer) => [id, peer]))
   const [first = []] = pairs
-  const others = (id: EndpointId): number => new Set(pairs.flat().filter((one) => one !== id)).size
+  const others = (id: EndpointId): number => new Set(pairs.flat().filter((other) => other !== id)).size
   return first.find((id) => others(id) > 1 && pairs.every((pair) => pair.includes(id))) ?? null
 }
 
-/** Those who still speak are not down: they are parted from whoever says so, and say so of them. */
-function downWords(statuses: readonly DynamoStatus[], away: readonly EndpointId[]): string {
-  const speaking = new Map(statuses.map((status) => [status.id, status]))
-  const alone = cutOff(statuses)
-  if (alone !== null) return some([...away.filter((id) => !speaking.has(id)), alone])
-  const parted = away.filter((id) => speaking.get(id)?.down.some((other) => speaking.get(other)?.down.includes(id)))
-  const gone = away.filter((id) => !parted.includes(id))
-  return [...(gone.length > 0 ? [some(gone)] : []), ...(parted.length > 0 ? ['each other'] : [])].join(' and ')
+/** Nodes that still report a status and suspect each other are described as partitioned, not as down. */
+function describeDownNodes(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[]): string {
+  const reporting = new Map(statuses.map((status) => [status.id, status]))
+  const isolated = findIsolatedNode(statuses)
+  if (isolated !== null) return abbreviateIds([...unavailable.filter((id) => !reporting.has(id)), isolated])
+  const partitioned = unavailable.filter((id) => reporting.get(id)?.down.some((other) => reporting.get(other)?.down.includes(id)))
+  const down = unavailable.filter((id) => !partitioned.includes(id))
+  return [...(down.length > 0 ? [abbreviateIds(down)] : []), ...(partitioned.length > 0 ? ['each other'] : [])].join(' and ')
 }
 
-/** Ten words at most, the gravest first. */
-function concernOf(statuses: readonly DynamoStatus[], away: readonly EndpointId[], counting: string): Concern {
+/** Returns the most serious concern, in at most ten words. */
+function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[], counting: string): HealthConcern {
   if (statuses.length === 0) return { kind: 'unclear', why: 'no node says what it sees' }
-  const uncounted = uncountedIn(statuses)
-  if (away.length > 0) {
-    const also = uncounted.length > 0 ? `; ${counting} do not count ${some(uncounted)}` : ''
-    return { kind: 'degraded', why: `nodes stand in for ${downWords(statuses, away)}${also}` }
+  const uncounted = refillingNodesOf(statuses)
+  if (unavailable.length > 0) {
+    const also = uncounted.length > 0 ? `; ${counting} do not count ${abbreviateIds(uncounted)}` : ''
+    return { kind: 'degraded', why: `nodes stand in for ${describeDownNodes(statuses, unavailable)}${also}` }
   }
-  if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${some(uncounted)} yet: copies still come` }
+  if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${abbreviateIds(uncounted)} yet: copies still come` }
   const waiting = new Map<EndpointId, number>()
-  for (const { hints } of statuses) for (const [home, count] of Object.entries(hints)) waiting.set(home, (waiting.get(home) ?? 0) + count)
+  for (const { hints } of statuses)
+    for (const [replica, count] of Object.entries(hints)) waiting.set(replica, (waiting.get(replica) ?? 0) + count)
   const hints = [...waiting.values()].reduce((sum, count) => sum + count, 0)
-  const homes = [...waiting.keys()].filter((home) => (waiting.get(home) ?? 0) > 0)
-  if (hints > 0) return { kind: 'degraded', why: `${hints === 1 ? '1 hint waits' : `${hints} hints wait`} for ${some(homes)}` }
+  const replicas = [...waiting.keys()].filter((replica) => (waiting.get(replica) ?? 0) > 0)
+  if (hints > 0) return { kind: 'degraded', why: `${hints === 1 ? '1 hint waits' : `${hints} hints wait`} for ${abbreviateIds(replicas)}` }
   const arriving = statuses.filter(({ incoming }) => incoming > 0)
-  if (arriving.length > 0) return { kind: 'degraded', why: `partitions still come to ${some(arriving.map(({ id }) => id))}` }
+  if (arriving.length > 0) return { kind: 'degraded', why: `partitions still come to ${abbreviateIds(arriving.map(({ id }) => id))}` }
   for (const { id, departure } of statuses)
     if (departure !== null && departure.waitsFor.length > 0)
-      return { kind: 'degraded', why: `${id} leaves and waits for ${some(departure.waitsFor)}` }
+      return { kind: 'degraded', why: `${id} leaves and waits for ${abbreviateIds(departure.waitsFor)}` }
   return { kind: 'none' }
 }

@@ -1,60 +1,63 @@
 /**
- * Who had the map of this node at one and the same time. That each of them had it some day is not enough: one may have lost its disk before
- * another one heard of the map, and then neither of them stops a quorum by an older one.
+ * Tracks which peers had this node's membership map at the same moment. Having had it at different times is not enough: one peer may lose
+ * its disk before the next learns the map, and then neither would stop a quorum under an older map.
  */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { House } from './house.ts'
+import type { NodeContext } from './house.ts'
 
-const PATIENCE_US = 600_000
+const TIMEOUT_US = 600_000
 
-/** It had the map from `sinceUs` at the latest until `untilUs` at least. */
+/** An interval during which a peer certainly had the map. */
 interface Witness {
   readonly sinceUs: number
   readonly untilUs: number
 }
 
-export class Witnesses {
-  readonly #house: House
-  readonly #heard = new Map<EndpointId, Witness>()
-  readonly #asking = new Set<EndpointId>()
-  readonly #soon: () => void
+export class MapWitnesses {
+  readonly #ctx: NodeContext
+  readonly #witnesses = new Map<EndpointId, Witness>()
+  readonly #inFlight = new Set<EndpointId>()
+  readonly #wake: () => void
 
-  /** `soon`: to be called when it is worth asking again. */
-  constructor(house: House, soon: () => void) {
-    this.#house = house
-    this.#soon = soon
+  /** `wake` is called after each new confirmation, so that the owner can poll again. */
+  constructor(ctx: NodeContext, wake: () => void) {
+    this.#ctx = ctx
+    this.#wake = wake
   }
 
-  /** The map changed. */
+  /** Forgets all confirmations, after a ring change. */
   clear(): void {
-    this.#heard.clear()
-    this.#asking.clear()
+    this.#witnesses.clear()
+    this.#inFlight.clear()
   }
 
-  /** How many of these nodes at most had it at the same time. One of several is none: with its disk nobody would know. */
-  among(nodes: readonly EndpointId[]): number {
-    const heard = nodes.flatMap((node) => this.#heard.get(node) ?? [])
-    const together = heard.map(({ sinceUs: at }) => heard.filter(({ sinceUs, untilUs }) => sinceUs <= at && at <= untilUs).length)
-    const most = Math.max(0, ...together)
-    return most === 1 && nodes.length > 1 ? 0 : most
+  /**
+   * Returns the largest number of these nodes that had the map simultaneously. A single one among several counts as 0, since one disk loss
+   * would erase it.
+   */
+  countSimultaneous(nodes: readonly EndpointId[]): number {
+    const intervals = nodes.flatMap((node) => this.#witnesses.get(node) ?? [])
+    const overlaps = intervals.map(({ sinceUs: at }) => intervals.filter(({ sinceUs, untilUs }) => sinceUs <= at && at <= untilUs).length)
+    const max = Math.max(0, ...overlaps)
+    return max === 1 && nodes.length > 1 ? 0 : max
   }
 
-  /** Asks those of them whose word can still add something. */
-  ask(nodes: readonly EndpointId[]): void {
-    const latestUs = Math.max(0, ...[...this.#heard.values()].map(({ sinceUs }) => sinceUs))
-    for (const node of nodes) if (!this.#asking.has(node) && (this.#heard.get(node)?.untilUs ?? -1) < latestUs) this.#askOne(node)
+  /** Asks each node whose confirmed interval does not yet overlap the latest one. */
+  poll(nodes: readonly EndpointId[]): void {
+    const latestUs = Math.max(0, ...[...this.#witnesses.values()].map(({ sinceUs }) => sinceUs))
+    for (const node of nodes) if (!this.#inFlight.has(node) && (this.#witnesses.get(node)?.untilUs ?? -1) < latestUs) this.#pollNode(node)
   }
 
-  #askOne(node: EndpointId): void {
-    const { membership, nowUs: askedUs } = this.#house
+  #pollNode(node: EndpointId): void {
+    const { membership, nowUs: askedUs } = this.#ctx
     const map = membership.ring.digest
-    this.#asking.add(node)
-    this.#house.ask(node, { type: 'sync-roots', map, roots: [] }, PATIENCE_US, (answer) => {
+    this.#inFlight.add(node)
+    this.#ctx.call(node, { type: 'sync-roots', map, roots: [] }, TIMEOUT_US, (reply) => {
       if (membership.ring.digest !== map) return
-      this.#asking.delete(node)
-      if (answer?.type !== 'sync-differ') return
-      this.#heard.set(node, { sinceUs: this.#heard.get(node)?.sinceUs ?? this.#house.nowUs, untilUs: askedUs })
-      this.#soon()
+      this.#inFlight.delete(node)
+      if (reply?.type !== 'sync-differ') return
+      this.#witnesses.set(node, { sinceUs: this.#witnesses.get(node)?.sinceUs ?? this.#ctx.nowUs, untilUs: askedUs })
+      this.#wake()
     })
   }
 }

@@ -1,53 +1,53 @@
-/** What nodes report, in one line each. */
+/** One-line descriptions of the events that Dynamo nodes emit. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { plural, shown } from './text.ts'
-import { shortMap } from './view.ts'
+import { plural, sanitizeForDisplay } from './text.ts'
+import { shortDigest } from './view.ts'
 
-type Event = { readonly type: string; readonly [field: string]: unknown }
+type DynamoEvent = { readonly type: string; readonly [field: string]: unknown }
 
-const CAUSES: Readonly<Record<string, string>> = {
+const CAUSE_LABELS: Readonly<Record<string, string>> = {
   hint: 'from a hint',
   'read-repair': 'by read repair',
   merkle: 'by comparing trees',
   transfer: 'with its partition',
 }
 
-const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string>> = {
-  'peers-down': (node, { peers, why }) => `${node} marked ${listed(peers)} as down: ${aboutAll(peers, String(why))}`,
-  'peers-up': (node, { peers, why }) => `${node} marked ${listed(peers)} as up again: ${aboutAll(peers, String(why))}`,
-  map: (node, { members, digest }) => `${node} goes by map ${shortMap(String(digest))}: ${listed(members)}`,
+const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: DynamoEvent) => string>> = {
+  'peers-down': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as down: ${pluralizeReason(peers, String(why))}`,
+  'peers-up': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as up again: ${pluralizeReason(peers, String(why))}`,
+  map: (node, { members, digest }) => `${node} goes by map ${shortDigest(String(digest))}: ${formatNodes(members)}`,
   arrived: (node) => `${node} has received all partitions it is a home of`,
   'handed-over': (node, { partition, keys }) => `${node} handed ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
   sync: (node, { peer, partition, cause, moved, whole }) =>
     `${node} and ${peer} exchanged ${plural(Number(moved), 'copy', 'copies')} of ${partition}${cause === 'transfer' ? ', which moves' : ''}${whole === true ? '' : ', not all yet'}`,
-  'hints-kept': (node, { home, key }) => `${node} keeps hints for ${home}, the first for ${keyed(key)}`,
+  'hints-kept': (node, { home, key }) => `${node} keeps hints for ${home}, the first for ${formatKey(key)}`,
   'hints-delivered': (node, { home, count }) => `${node} delivered ${plural(Number(count), 'hint', 'hints')} for ${home}: none is left`,
   healed: (node, { key, cause, nth }) =>
-    `${node} got ${keyed(key)} ${CAUSES[String(cause)] ?? String(cause)}${Number(nth) >= 10 ? `, the ${nth}th` : ''}`,
+    `${node} got ${formatKey(key)} ${CAUSE_LABELS[String(cause)] ?? String(cause)}${Number(nth) >= 10 ? `, the ${nth}th` : ''}`,
   'many-siblings': (node, { key, siblings, limit }) =>
-    `${node} has ${siblings} siblings of ${keyed(key)}; beyond ${limit} it refuses writes`,
+    `${node} has ${siblings} siblings of ${formatKey(key)}; beyond ${limit} it refuses writes`,
   'lost-disk': (node) => `${node} lost its disk: it writes under a new name from now on`,
   removed: (node, { copies, hints }) =>
     `${node} hears that it was removed: it forgets ${plural(Number(copies), 'copy', 'copies')} and ${plural(Number(hints), 'hint', 'hints')} that it never handed over`,
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
 }
 
-/** Null for an event that only programs read. */
-export function describe(node: EndpointId, event: Event): string | null {
+/** Returns null for an event that is not shown to users. */
+export function describeDynamoEvent(node: EndpointId, event: DynamoEvent): string | null {
   if (event.told === false) return null
-  return Object.hasOwn(WORDS, event.type) ? (WORDS[event.type]?.(node, event) ?? null) : null
+  return Object.hasOwn(FORMATTERS, event.type) ? (FORMATTERS[event.type]?.(node, event) ?? null) : null
 }
 
-function listed(members: unknown): string {
+function formatNodes(members: unknown): string {
   if (!Array.isArray(members) || members.length === 0) return 'nobody'
   return members.length <= 12 ? members.join(' ') : `${members.length} nodes`
 }
 
-/** The detector gives its reason for one peer, and a line may name several. */
-function aboutAll(peers: unknown, why: string): string {
+/** The failure detector words its reason for one peer, but a line may list several. */
+function pluralizeReason(peers: unknown, why: string): string {
   return Array.isArray(peers) && peers.length > 1 ? why.replace('hear it', 'hear them').replace(/\bit\b/g, 'they') : why
 }
 
-function keyed(key: unknown): string {
-  return shown(String(key), 30)
+function formatKey(key: unknown): string {
+  return sanitizeForDisplay(String(key), 30)
 }

@@ -1,52 +1,51 @@
 /**
- * Writes that were acknowledged before they reached the disk (§6.1): at most a thousand objects, written when they are so many or
- * when `flush-every` has passed. What is here when the process dies is gone: that is the price, and it can be shown.
+ * The in-memory write buffer of Dynamo §6.1. It is flushed at 1,000 keys or after `flush-every`. Its writes are already acknowledged, and
+ * are lost if the process dies.
  */
 import { assert } from '../../machine/assert.ts'
-import type { House } from './house.ts'
-import type { Copy } from './versions.ts'
+import type { NodeContext } from './house.ts'
+import type { KeyCopy } from './versions.ts'
 
-const MOST_BUFFERED = 1_000
+const MAX_BUFFERED = 1_000
 
 export class WriteBuffer {
-  readonly #house: House
-  readonly #write: (key: string, copy: Copy) => void
-  readonly #waiting = new Map<string, Copy>()
-  #callOff: (() => void) | null = null
+  readonly #ctx: NodeContext
+  readonly #write: (key: string, copy: KeyCopy) => void
+  readonly #buffered = new Map<string, KeyCopy>()
+  #cancelTimer: (() => void) | null = null
 
-  constructor(house: House, write: (key: string, copy: Copy) => void) {
-    this.#house = house
+  constructor(ctx: NodeContext, write: (key: string, copy: KeyCopy) => void) {
+    this.#ctx = ctx
     this.#write = write
   }
 
   get size(): number {
-    return this.#waiting.size
+    return this.#buffered.size
   }
 
   has(key: string): boolean {
-    return this.#waiting.has(key)
+    return this.#buffered.has(key)
   }
 
-  /** A newer copy of a key takes the place of the one that waits. */
-  add(key: string, copy: Copy): void {
-    this.#waiting.set(key, copy)
-    if (this.#waiting.size >= MOST_BUFFERED) this.flush()
-    else this.#callOff ??= this.#house.after(this.#house.options.flushUs, () => this.flush())
-    assert(this.#waiting.size < MOST_BUFFERED, 'the write buffer is bounded')
+  /** Buffers a copy, replacing any buffered copy of the same key. */
+  add(key: string, copy: KeyCopy): void {
+    this.#buffered.set(key, copy)
+    if (this.#buffered.size >= MAX_BUFFERED) this.flush()
+    else this.#cancelTimer ??= this.#ctx.after(this.#ctx.options.flushUs, () => this.flush())
+    assert(this.#buffered.size < MAX_BUFFERED, 'the write buffer is bounded')
   }
 
-  /** The key is dropped: nothing of it is to be written any more. */
-  forget(key: string): void {
-    this.#waiting.delete(key)
+  delete(key: string): void {
+    this.#buffered.delete(key)
   }
 
   flush(): void {
-    // Asked for before every durable write. The timer may be set though all that it was set for was forgotten.
-    if (this.#waiting.size === 0 && this.#callOff === null) return
-    this.#callOff?.()
-    this.#callOff = null
-    const waiting = [...this.#waiting]
-    this.#waiting.clear()
-    for (const [key, copy] of waiting) this.#write(key, copy)
+    // Fast path, since every durable write flushes. The timer may still be set after all buffered keys were deleted.
+    if (this.#buffered.size === 0 && this.#cancelTimer === null) return
+    this.#cancelTimer?.()
+    this.#cancelTimer = null
+    const entries = [...this.#buffered]
+    this.#buffered.clear()
+    for (const [key, copy] of entries) this.#write(key, copy)
   }
 }

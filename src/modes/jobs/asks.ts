@@ -1,103 +1,103 @@
 /**
- * Questions to other endpoints. A question is asked again until it is answered, or until the other one has been silent for too long. Each names the
- * life of the other one that it is for: a late copy of it must do nothing after a restart.
+ * The calling side of jobs mode's RPC. A request is retransmitted until it is answered or the receiver times out. Each request names the
+ * receiver's incarnation, so that a delayed duplicate has no effect after a restart.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import type { Timers } from '../timers.ts'
-import type { Body } from './messages.ts'
+import type { RpcBody } from './messages.ts'
 import { situations } from './situations.ts'
 
-interface Waiting {
+interface PendingCall {
   readonly to: EndpointId
-  readonly body: Body
+  readonly body: RpcBody
   readonly sinceUs: number
-  readonly forever: boolean
-  /** The other one began another life while it had the question: what it did before, nobody knows. */
-  isUnsure: boolean
-  life: number | null
-  done(answer: Body | null, isUnsure: boolean): void
-  callOff(): void
+  readonly neverTimesOut: boolean
+  /** Whether the receiver restarted during the call, so that it may already have executed the request. */
+  isIndeterminate: boolean
+  incarnation: number | null
+  done(reply: RpcBody | null, isIndeterminate: boolean): void
+  cancelTimer(): void
 }
 
-export interface AsksOptions {
-  /** Tells this life's questions from those of an earlier one. */
+export interface RpcCallerOptions {
+  /** Prefix of request ids, unique to this incarnation of the caller. */
   readonly token: string
   readonly timers: Timers
-  /** How long another one may be silent. */
+  /** How long a receiver may be silent before its calls time out. */
   silenceUs(): number
-  send(to: EndpointId, body: Body): void
+  send(to: EndpointId, body: RpcBody): void
 }
 
-export class Asks {
-  readonly #options: AsksOptions
-  readonly #waiting = new Map<string, Waiting>()
-  readonly #heardUs = new Map<EndpointId, number>()
-  readonly #lives = new Map<EndpointId, number>()
-  #asked = 0
+export class RpcCaller {
+  readonly #options: RpcCallerOptions
+  readonly #pending = new Map<string, PendingCall>()
+  readonly #lastReplyUs = new Map<EndpointId, number>()
+  readonly #incarnations = new Map<EndpointId, number>()
+  #lastCallId = 0
 
-  constructor(options: AsksOptions) {
+  constructor(options: RpcCallerOptions) {
     this.#options = options
   }
 
   /**
-   * `done` runs later, with null for silence; `forever`: silence ends nothing, since there is nobody else to ask. The function returned calls the
-   * question off.
+   * Sends a request and returns a function that cancels it. `done` gets the reply, or null on timeout. Set `neverTimesOut` if there is no
+   * other receiver to try.
    */
-  ask(to: EndpointId, body: Body, done: Waiting['done'], forever = false): () => void {
-    const id = `${this.#options.token}.${++this.#asked}`
+  call(to: EndpointId, body: RpcBody, done: PendingCall['done'], neverTimesOut = false): () => void {
+    const id = `${this.#options.token}.${++this.#lastCallId}`
     const sinceUs = this.#options.timers.nowUs
-    const life = this.#lives.get(to) ?? null
-    const waiting: Waiting = { to, body, sinceUs, forever, isUnsure: false, life, done, callOff: () => undefined }
-    this.#waiting.set(id, waiting)
-    this.#send(id, waiting)
-    return () => this.#end(id, waiting)
+    const incarnation = this.#incarnations.get(to) ?? null
+    const call: PendingCall = { to, body, sinceUs, neverTimesOut, isIndeterminate: false, incarnation, done, cancelTimer: () => undefined }
+    this.#pending.set(id, call)
+    this.#send(id, call)
+    return () => this.#finish(id, call)
   }
 
-  /** True if it was an answer, to a question that still waits or not. */
-  receive(from: EndpointId, body: Body): boolean {
+  /** Returns true if the message is an RPC reply, even one to a call that is no longer pending. */
+  receive(from: EndpointId, body: RpcBody): boolean {
     if (typeof body.re !== 'string') return false
-    this.#heardUs.set(from, this.#options.timers.nowUs)
-    const waiting = this.#waiting.get(body.re)
-    if (waiting === undefined || waiting.to !== from || body.type === 'got') return true
-    if (body.type === 'other-life') this.#retell(body.re, waiting, Number(body.life))
+    this.#lastReplyUs.set(from, this.#options.timers.nowUs)
+    const call = this.#pending.get(body.re)
+    if (call === undefined || call.to !== from || body.type === 'got') return true
+    if (body.type === 'other-life') this.#resendToIncarnation(body.re, call, Number(body.life))
     else {
-      this.#end(body.re, waiting)
-      waiting.done(body, waiting.isUnsure)
+      this.#finish(body.re, call)
+      call.done(body, call.isIndeterminate)
     }
     return true
   }
 
-  /** To the life that the other one has now. It may have had the question in the one before. */
-  #retell(id: string, waiting: Waiting, life: number): void {
-    if (!Number.isSafeInteger(life) || life <= (waiting.life ?? 0)) return
-    if (waiting.life !== null) {
+  /** Resends a request to the receiver's new incarnation. The previous incarnation may have executed it. */
+  #resendToIncarnation(id: string, call: PendingCall, incarnation: number): void {
+    if (!Number.isSafeInteger(incarnation) || incarnation <= (call.incarnation ?? 0)) return
+    if (call.incarnation !== null) {
       reached(situations.restartedUnderRequest)
-      waiting.isUnsure = true
+      call.isIndeterminate = true
     }
-    waiting.life = life
-    this.#lives.set(waiting.to, Math.max(life, this.#lives.get(waiting.to) ?? 0))
-    waiting.callOff()
-    this.#send(id, waiting)
+    call.incarnation = incarnation
+    this.#incarnations.set(call.to, Math.max(incarnation, this.#incarnations.get(call.to) ?? 0))
+    call.cancelTimer()
+    this.#send(id, call)
   }
 
-  #send(id: string, waiting: Waiting): void {
+  #send(id: string, call: PendingCall): void {
     const { timers, silenceUs, send } = this.#options
-    const { to, body, life } = waiting
-    send(to, { ...body, id, life: life ?? 0 })
-    waiting.callOff = timers.after(silenceUs() / 2, () => {
-      const heardUs = Math.max(waiting.sinceUs, this.#heardUs.get(to) ?? 0)
-      if (waiting.forever || timers.nowUs - heardUs < silenceUs()) this.#send(id, waiting)
+    const { to, body, incarnation } = call
+    send(to, { ...body, id, life: incarnation ?? 0 })
+    call.cancelTimer = timers.after(silenceUs() / 2, () => {
+      const lastReplyUs = Math.max(call.sinceUs, this.#lastReplyUs.get(to) ?? 0)
+      if (call.neverTimesOut || timers.nowUs - lastReplyUs < silenceUs()) this.#send(id, call)
       else {
-        this.#end(id, waiting)
-        waiting.done(null, true)
+        this.#finish(id, call)
+        call.done(null, true)
       }
     })
   }
 
-  #end(id: string, waiting: Waiting): void {
-    this.#waiting.delete(id)
-    waiting.callOff()
+  #finish(id: string, call: PendingCall): void {
+    this.#pending.delete(id)
+    call.cancelTimer()
   }
 }

@@ -1,8 +1,8 @@
+/** The endpoint ids of the load balancers. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Settings } from '../mode.ts'
-import { readOptions } from './settings.ts'
+import { parseJobsOptions } from './settings.ts'
 
-/** `b0`, `b1` … */
 export function balancerIds(settings: Settings): readonly EndpointId[] {
-  return Array.from({ length: readOptions(settings).balancers }, (_, i) => `b${i}`)
+  return Array.from({ length: parseJobsOptions(settings).balancers }, (_, i) => `b${i}`)
 }

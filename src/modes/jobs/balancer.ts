@@ -1,91 +1,93 @@
-/** A load balancer. It knows the servers only by what it sent to them and heard from them; other balancers it does not know at all. */
+/**
+ * A load balancer with retries and passive health checking. It knows the servers only from its own traffic, and shares no state with other
+ * balancers.
+ */
 
 import type { Control, EndpointId, InspectQuery } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
 import { reached } from '../../machine/situations.ts'
 import { SECOND } from '../../machine/time.ts'
 import { DisklessMachine } from '../diskless.ts'
-import type { HelperRoleOptions } from '../mode.ts'
-import { Asks } from './asks.ts'
-import { type Bug, readBug } from './bugs.ts'
-import { Inbox, type Ticket } from './inbox.ts'
-import { type Body, type Job, type Reply, readBody, readReply } from './messages.ts'
-import { Chooser, withSample } from './policies.ts'
-import { LiveOptions } from './settings.ts'
+import type { HelperMachineOptions } from '../mode.ts'
+import { RpcCaller } from './asks.ts'
+import { type JobsBug, parseJobsBug } from './bugs.ts'
+import { JobInbox, type ReplyAddress } from './inbox.ts'
+import { type JobReply, type JobRequest, parseJobReply, parseRpcBody, type RpcBody } from './messages.ts'
+import { ServerPicker, updateEwma } from './policies.ts'
+import { LiveJobsOptions } from './settings.ts'
 import { situations } from './situations.ts'
 
-/** More jobs at one balancer are refused. */
-const MOST_JOBS = 2_000
-/** A failed job counts as open for so long, where failures count. */
-const FAILURE_COUNTS_US = SECOND
+/** Maximum number of unanswered jobs at one balancer; further jobs are refused as overloaded. */
+const MAX_JOBS = 2_000
+/** With `failures=count`, how long a failed job still counts as open at its server. */
+const FAILURE_PENALTY_US = SECOND
 
-interface Task extends Job {
-  readonly ticket: Ticket
+interface BalancedJob extends JobRequest {
+  readonly ticket: ReplyAddress
   readonly tried: Set<EndpointId>
-  /** A server that was asked is silent: it may have done the job. */
-  isUnsure: boolean
+  /** Whether a server timed out or restarted during an attempt, so that the job may have been executed. */
+  isIndeterminate: boolean
   isOver: boolean
 }
 
-interface Peer {
+interface Upstream {
   readonly id: EndpointId
   readonly place: number
-  /** Jobs that were sent to it, and that it has not answered. */
+  /** Number of jobs sent to this server and not yet answered. */
   open: number
-  /** Failed jobs that still count. */
+  /** Number of recent failures that still count as open jobs. */
   failures: number
-  /** What it told last. */
+  /** The load that the server last reported (`counts=told`). */
   told: number
   latencyUs: number | null
-  /** When its last job ended, in whatever way. */
+  /** When the server's last job ended, successfully or not. */
   lastEndUs: number
   isSilent: boolean
 }
 
 export interface BalancerStatus {
   readonly role: 'balancer'
-  /** Jobs that came and are not answered yet; they wait here, or they are open at a server. */
+  /** Number of jobs accepted and not yet answered, whether queued here or open at a server. */
   readonly jobs: number
   readonly waiting: number
   readonly open: Readonly<Record<EndpointId, number>>
   readonly done: number
   readonly notDone: number
-  /** Jobs that a second server had to do. */
   readonly retried: number
   readonly silent: readonly EndpointId[]
 }
 
-export class Balancer extends DisklessMachine {
+export class LoadBalancer extends DisklessMachine {
   readonly #id: EndpointId
-  readonly #options: LiveOptions
-  readonly #bug: Bug
+  readonly #options: LiveJobsOptions
+  readonly #bug: JobsBug
   readonly #random: Random
-  readonly #peers: readonly Peer[]
-  readonly #chooser: Chooser
-  #asks: Asks | null = null
-  #inbox: Inbox | null = null
-  /** policy=pull: they wait here until a server has room. */
-  #queue: Task[] = []
-  /** Until when it is busy with jobs that came before, and how many those are. */
+  readonly #upstreams: readonly Upstream[]
+  readonly #picker: ServerPicker
+  #rpc: RpcCaller | null = null
+  #inbox: JobInbox | null = null
+  /** Jobs to dispatch. Only with `policy=pull` do they stay here, until a server has a free slot. */
+  #queue: BalancedJob[] = []
+  /** When the balancer will have finished the dispatch work for the jobs accepted so far. */
   #busyUntilUs = 0
-  #atDesk = 0
+  #awaitingDispatch = 0
   #jobs = 0
   #done = 0
   #notDone = 0
   #retried = 0
-  #stopAskingLoads: () => void = () => undefined
+  #cancelLoadPoll: () => void = () => undefined
 
-  constructor({ id, nodes, settings, bug, random }: HelperRoleOptions) {
+  constructor({ id, nodes, settings, bug, random }: HelperMachineOptions) {
     super()
     this.#id = id
-    this.#options = new LiveOptions(settings)
-    this.#bug = readBug(bug)
+    this.#options = new LiveJobsOptions(settings)
+    this.#bug = parseJobsBug(bug)
     this.#random = random
-    this.#peers = nodes.map((node, place) => ({
+    this.#upstreams = nodes.map((node, place) => ({
       ...{ id: node, place, open: 0, failures: 0, told: 0 },
       ...{ latencyUs: null, lastEndUs: 0, isSilent: false },
     }))
-    this.#chooser = new Chooser(nodes.length, random)
+    this.#picker = new ServerPicker(nodes.length, random)
   }
 
   inspect({ what }: InspectQuery): unknown {
@@ -93,139 +95,139 @@ export class Balancer extends DisklessMachine {
     const status: BalancerStatus = {
       role: 'balancer',
       jobs: this.#jobs,
-      waiting: this.#atDesk + this.#queue.length,
-      open: Object.fromEntries(this.#peers.map(({ id, open }) => [id, open])),
+      waiting: this.#awaitingDispatch + this.#queue.length,
+      open: Object.fromEntries(this.#upstreams.map(({ id, open }) => [id, open])),
       done: this.#done,
       notDone: this.#notDone,
       retried: this.#retried,
-      silent: this.#peers.flatMap(({ id, isSilent }) => (isSilent ? [id] : [])),
+      silent: this.#upstreams.flatMap(({ id, isSilent }) => (isSilent ? [id] : [])),
     }
     return status
   }
 
-  protected override start(life: number): void {
-    this.#asks = new Asks({
-      token: `${this.#id}.${life}.${this.#random.between(0, 0xffffff).toString(36)}`,
+  protected override start(incarnation: number): void {
+    this.#rpc = new RpcCaller({
+      token: `${this.#id}.${incarnation}.${this.#random.between(0, 0xffffff).toString(36)}`,
       timers: this.timers,
       silenceUs: () => this.#options.now.silenceUs,
       send: (to, body) => this.#send(to, body),
     })
-    this.#inbox = new Inbox(life, (to, body) => this.#send(to, body))
-    for (const peer of this.#peers) peer.lastEndUs = this.nowUs
-    this.#askLoads()
+    this.#inbox = new JobInbox(incarnation, (to, body) => this.#send(to, body))
+    for (const upstream of this.#upstreams) upstream.lastEndUs = this.nowUs
+    this.#pollLoads()
   }
 
   protected override control(control: Control): void {
     if (control.type !== 'set') return
     this.#options.set(control.name, control.value)
-    // Otherwise old loads would count until the old interval is over.
-    if (control.name === 'counts' || control.name === 'told-every') this.#askLoads()
-    this.#handOut()
+    // Poll at once, or stale loads would be used until the old interval ends.
+    if (control.name === 'counts' || control.name === 'told-every') this.#pollLoads()
+    this.#dispatch()
   }
 
   protected override receive(from: EndpointId, raw: unknown): void {
-    const body = readBody(raw)
+    const body = parseRpcBody(raw)
     if (body === undefined) return
-    const peer = this.#peers.find(({ id }) => id === from)
-    if (peer?.isSilent === true) reached(situations.serverBack)
-    if (peer !== undefined) peer.isSilent = false
-    if (this.#asks?.receive(from, body) !== false) {
-      this.#handOut()
+    const upstream = this.#upstreams.find(({ id }) => id === from)
+    if (upstream?.isSilent === true) reached(situations.serverBack)
+    if (upstream !== undefined) upstream.isSilent = false
+    if (this.#rpc?.receive(from, body) !== false) {
+      this.#dispatch()
       return
     }
     if (body.type === 'ping') {
       this.#send(from, { type: 'here', load: this.#jobs, re: body.id })
       return
     }
-    const job = this.#inbox?.take(from, body)
+    const job = this.#inbox?.accept(from, body)
     if (job == null) return
-    const task: Task = { ...job, tried: new Set(), isUnsure: false, isOver: false }
+    const task: BalancedJob = { ...job, tried: new Set(), isIndeterminate: false, isOver: false }
     this.#jobs++
-    if (this.#jobs > MOST_JOBS) this.#refuse(task, { code: 'overloaded', why: `${this.#id} has ${MOST_JOBS} jobs already` })
-    else this.#handle(task)
+    if (this.#jobs > MAX_JOBS) this.#refuse(task, { code: 'overloaded', why: `${this.#id} has ${MAX_JOBS} jobs already` })
+    else this.#admit(task)
   }
 
-  /** To pass on a job is work too: one after the other. */
-  #handle(task: Task): void {
+  /** Queues a job after the `dispatch` delay, which models the balancer's own serial work per job. */
+  #admit(task: BalancedJob): void {
     const { nowUs } = this
     this.#busyUntilUs = Math.max(this.#busyUntilUs, nowUs) + this.#options.now.dispatchUs
     if (this.#busyUntilUs === nowUs) {
       this.#queue.push(task)
-      this.#handOut()
+      this.#dispatch()
       return
     }
-    this.#atDesk++
+    this.#awaitingDispatch++
     this.timers.after(this.#busyUntilUs - nowUs, () => {
-      this.#atDesk--
+      this.#awaitingDispatch--
       this.#queue.push(task)
-      this.#handOut()
+      this.#dispatch()
     })
   }
 
-  /** As many as there are servers for. Only with policy=pull does a job wait here for one. */
-  #handOut(): void {
+  /** Sends queued jobs to servers until the queue is empty or, with `policy=pull`, no slot is free. */
+  #dispatch(): void {
     while (this.#queue.length > 0) {
-      const task = this.#queue[0] as Task
-      const left = this.#peers.filter(({ id }) => !task.tried.has(id))
-      const awake = left.filter(({ isSilent }) => !isSilent)
-      const able = awake.length > 0 ? awake : left
+      const task = this.#queue[0] as BalancedJob
+      const untried = this.#upstreams.filter(({ id }) => !task.tried.has(id))
+      const healthy = untried.filter(({ isSilent }) => !isSilent)
+      const eligible = healthy.length > 0 ? healthy : untried
       const { policy, slots } = this.#options.now
-      const free = policy === 'pull' ? able.filter(({ open, failures }) => open + failures < slots) : able
-      if (free.length === 0 && able.length > 0) {
+      const free = policy === 'pull' ? eligible.filter(({ open, failures }) => open + failures < slots) : eligible
+      if (free.length === 0 && eligible.length > 0) {
         reached(situations.pullWaits)
         return
       }
-      if (awake.length === 0) reached(situations.onlySilentLeft)
+      if (healthy.length === 0) reached(situations.onlySilentLeft)
       this.#queue.shift()
-      const chosen = this.#chooser.choose(free.map(this.#candidate), this.#options.now)
-      const peer = free.find(({ id }) => id === chosen?.id)
-      if (peer === undefined) this.#refuse(task, { code: 'no-server', why: 'no server is left to ask' })
-      else this.#pass(task, peer)
+      const chosen = this.#picker.pick(free.map(this.#toCandidate), this.#options.now)
+      const upstream = free.find(({ id }) => id === chosen?.id)
+      if (upstream === undefined) this.#refuse(task, { code: 'no-server', why: 'no server is left to ask' })
+      else this.#forward(task, upstream)
     }
   }
 
-  readonly #candidate = ({ id, place, open, failures, told, latencyUs, lastEndUs }: Peer) => ({
+  readonly #toCandidate = ({ id, place, open, failures, told, latencyUs, lastEndUs }: Upstream) => ({
     ...{ id, place, latencyUs, idleUs: open > 0 ? 0 : this.nowUs - lastEndUs },
     open: (this.#options.now.counts === 'told' ? told : open) + failures,
   })
 
-  #pass(task: Task, peer: Peer): void {
+  #forward(task: BalancedJob, upstream: Upstream): void {
     const sinceUs = this.nowUs
-    const { idleUs } = this.#candidate(peer)
-    task.tried.add(peer.id)
-    peer.open++
+    const { idleUs } = this.#toCandidate(upstream)
+    task.tried.add(upstream.id)
+    upstream.open++
     const { name, workUs } = task
-    this.#asks?.ask(peer.id, { type: 'job', name, workUs }, (answer, isUnsure) => {
-      const reply = answer === null ? undefined : readReply(answer)
-      if (reply !== undefined || this.#bug !== 'count-leaks') peer.open--
-      peer.lastEndUs = this.nowUs
+    this.#rpc?.call(upstream.id, { type: 'job', name, workUs }, (response, isIndeterminate) => {
+      const reply = response === null ? undefined : parseJobReply(response)
+      if (reply !== undefined || this.#bug !== 'count-leaks') upstream.open--
+      upstream.lastEndUs = this.nowUs
       if (task.isOver) return
-      task.isUnsure ||= isUnsure && reply?.type !== 'done'
-      if (reply === undefined) this.#isSilent(peer)
+      task.isIndeterminate ||= isIndeterminate && reply?.type !== 'done'
+      if (reply === undefined) this.#markDown(upstream)
       if (reply?.type !== 'done') {
-        this.#failed(task, peer, reply ?? { code: 'no-server', why: `${peer.id} does not answer` })
+        this.#onAttemptFailed(task, upstream, reply ?? { code: 'no-server', why: `${upstream.id} does not answer` })
         return
       }
-      peer.latencyUs = withSample(peer.latencyUs, this.nowUs - sinceUs, idleUs)
+      upstream.latencyUs = updateEwma(upstream.latencyUs, this.nowUs - sinceUs, idleUs)
       this.#done++
-      this.#end(task, reply)
+      this.#finish(task, reply)
     })
   }
 
-  #failed(task: Task, peer: Peer, reason: Pick<Extract<Reply, { type: 'not-done' }>, 'code' | 'why'>): void {
+  #onAttemptFailed(task: BalancedJob, upstream: Upstream, reason: Pick<Extract<JobReply, { type: 'not-done' }>, 'code' | 'why'>): void {
     if (reason.code === 'failed' && this.#options.now.countsFailures) {
       reached(situations.failureCounted)
-      peer.failures++
-      this.timers.after(FAILURE_COUNTS_US, () => {
-        peer.failures--
-        this.#handOut()
+      upstream.failures++
+      this.timers.after(FAILURE_PENALTY_US, () => {
+        upstream.failures--
+        this.#dispatch()
       })
     }
-    if (this.#bug === 'retry-all' && task.tried.size < this.#peers.length) {
-      for (const other of this.#peers) if (!task.tried.has(other.id)) this.#pass(task, other)
+    if (this.#bug === 'retry-all' && task.tried.size < this.#upstreams.length) {
+      for (const other of this.#upstreams) if (!task.tried.has(other.id)) this.#forward(task, other)
       return
     }
-    if (task.tried.size >= Math.min(this.#options.now.tries, this.#peers.length)) {
+    if (task.tried.size >= Math.min(this.#options.now.tries, this.#upstreams.length)) {
       reached(situations.triesExhausted)
       this.#refuse(task, reason)
       return
@@ -233,48 +235,48 @@ export class Balancer extends DisklessMachine {
     reached(situations.jobRetried)
     this.#retried++
     this.#queue.unshift(task)
-    this.#handOut()
+    this.#dispatch()
   }
 
-  /** It is passed over until it answers again. */
-  #isSilent(peer: Peer): void {
-    if (peer.isSilent) return
+  /** Ejects a server from load balancing, and pings it until it replies again. */
+  #markDown(upstream: Upstream): void {
+    if (upstream.isSilent) return
     reached(situations.serverSilent)
-    peer.isSilent = true
+    upstream.isSilent = true
     const ping = (): void => {
-      if (!peer.isSilent) return
-      this.#send(peer.id, { type: 'ping', id: 'ping' })
+      if (!upstream.isSilent) return
+      this.#send(upstream.id, { type: 'ping', id: 'ping' })
       this.timers.after(this.#options.now.silenceUs / 4, ping)
     }
     ping()
   }
 
-  #refuse(task: Task, { code, why }: Pick<Extract<Reply, { type: 'not-done' }>, 'code' | 'why'>): void {
-    if (task.isUnsure) reached(situations.unsureRefusal)
+  #refuse(task: BalancedJob, { code, why }: Pick<Extract<JobReply, { type: 'not-done' }>, 'code' | 'why'>): void {
+    if (task.isIndeterminate) reached(situations.unsureRefusal)
     this.#notDone++
-    this.#end(task, { type: 'not-done', code, why, maybe: task.isUnsure && this.#bug !== 'sure-of-silence' })
+    this.#finish(task, { type: 'not-done', code, why, maybe: task.isIndeterminate && this.#bug !== 'sure-of-silence' })
   }
 
-  #end(task: Task, reply: Reply): void {
+  #finish(task: BalancedJob, reply: JobReply): void {
     task.isOver = true
     this.#jobs--
-    this.#inbox?.answer(task.ticket, reply)
+    this.#inbox?.reply(task.ticket, reply)
   }
 
-  /** counts=told: every server is asked how many jobs it has, and until the next time that is all the balancer knows. */
-  #askLoads(): void {
+  /** With `counts=told`, polls every server's load. The balancer uses these values until the next poll. */
+  #pollLoads(): void {
     const { counts, toldEveryUs } = this.#options.now
     if (counts === 'told')
-      for (const peer of this.#peers) {
-        this.#asks?.ask(peer.id, { type: 'ping' }, (answer) => {
-          if (typeof answer?.load === 'number') peer.told = answer.load
+      for (const upstream of this.#upstreams) {
+        this.#rpc?.call(upstream.id, { type: 'ping' }, (response) => {
+          if (typeof response?.load === 'number') upstream.told = response.load
         })
       }
-    this.#stopAskingLoads()
-    this.#stopAskingLoads = this.timers.after(toldEveryUs, () => this.#askLoads())
+    this.#cancelLoadPoll()
+    this.#cancelLoadPoll = this.timers.after(toldEveryUs, () => this.#pollLoads())
   }
 
-  #send(to: EndpointId, body: Body): void {
+  #send(to: EndpointId, body: RpcBody): void {
     this.output.send.push({ to, message: body })
   }
 }

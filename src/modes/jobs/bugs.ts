@@ -1,8 +1,8 @@
 /** Known-bad variants of jobs mode: each leaves out one rule, and one check must catch it. */
-import { type Bug as TaskBug, bugs as taskBugs } from '../mapreduce/bugs.ts'
+import { type MapReduceBug as TaskBug, bugs as taskBugs } from '../mapreduce/bugs.ts'
 import type { BugSpec } from '../mode.ts'
 
-export type Bug = 'none' | 'count-leaks' | 'retry-all' | 'no-bound' | 'forget-repeats' | 'answer-early' | 'sure-of-silence' | TaskBug
+export type JobsBug = 'none' | 'count-leaks' | 'retry-all' | 'no-bound' | 'forget-repeats' | 'answer-early' | 'sure-of-silence' | TaskBug
 
 export const bugs: readonly BugSpec[] = [
   {
@@ -34,8 +34,8 @@ export const bugs: readonly BugSpec[] = [
   ...taskBugs,
 ]
 
-/** Throws RangeError for a name that no variant has. */
-export function readBug(name: string): Bug {
-  if (name === 'none' || bugs.some((bug) => bug.name === name)) return name as Bug
+/** Throws RangeError for an unknown variant name. */
+export function parseJobsBug(name: string): JobsBug {
+  if (name === 'none' || bugs.some((bug) => bug.name === name)) return name as JobsBug
   throw new RangeError(`bug=${name}: there is no such variant of jobs mode`)
 }

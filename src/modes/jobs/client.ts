@@ -1,4 +1,7 @@
-/** The client role: it gives a job to a balancer, and to the next one if that is silent. With `via` it can ask a server itself. */
+/**
+ * The client of jobs mode. It sends a job to a balancer and fails over to the next one on timeout. With `via` it sends to the given
+ * endpoint only.
+ */
 
 import { unreachable } from '../../machine/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../machine/contract.ts'
@@ -7,56 +10,55 @@ import { reached } from '../../machine/situations.ts'
 import { parseDuration } from '../../machine/units.ts'
 import { DisklessMachine } from '../diskless.ts'
 import { coordinatorIds } from '../mapreduce/coordinator-ids.ts'
-import { Request, readSpec, wantsTasks } from '../mapreduce/request.ts'
-import type { ClientRoleOptions } from '../mode.ts'
-import { Asks } from './asks.ts'
+import { isMapReduceJob, JobSubmission, parseJobSpec } from '../mapreduce/request.ts'
+import type { ClientMachineOptions } from '../mode.ts'
+import { RpcCaller } from './asks.ts'
 import { balancerIds } from './balancer-ids.ts'
-import { type Body, readBody, readReply } from './messages.ts'
-import { LiveOptions } from './settings.ts'
+import { parseJobReply, parseRpcBody, type RpcBody } from './messages.ts'
+import { LiveJobsOptions } from './settings.ts'
 import { situations } from './situations.ts'
 
-interface Pending {
+interface PendingOperation {
   readonly operation: Operation
   attempts: number
-  /** One that was asked is silent: the job may be done there. */
-  isUnsure: boolean
-  callOff(): void
-  callOffTimeout(): void
-  /** Of a job that the coordinator cuts into tasks. */
-  request: Request | null
+  /** Whether an attempt timed out or its receiver restarted, so that the job may have been executed. */
+  isIndeterminate: boolean
+  cancel(): void
+  cancelTimeout(): void
+  request: JobSubmission | null
 }
 
-/** What a job without a length of its own has as its value: the setting `work` decides. */
-export const USUAL_WORK = 'usual'
+/** The value of a job without `for=`, whose duration comes from the setting `work`. */
+export const DEFAULT_WORK = 'usual'
 
 export class JobsClient extends DisklessMachine {
   readonly #id: EndpointId
-  readonly #options: LiveOptions
+  readonly #options: LiveJobsOptions
   readonly #random: Random
   readonly #balancers: readonly EndpointId[]
-  readonly #pending = new Map<number, Pending>()
-  /** The balancer that is asked first: clients begin at different ones, and stay while it answers. */
-  #first: number
-  #asks: Asks | null = null
-  /** Tells this life's questions from those of an earlier one. */
+  readonly #pending = new Map<number, PendingOperation>()
+  /** Index of the balancer to use. Clients start at different balancers, and move on only after a timeout. */
+  #preferredBalancer: number
+  #rpc: RpcCaller | null = null
+  /** Prefix of request ids, unique to this incarnation of the client. */
   #token = ''
 
-  constructor({ id, settings, random }: ClientRoleOptions) {
+  constructor({ id, settings, random }: ClientMachineOptions) {
     super()
     this.#id = id
-    this.#options = new LiveOptions(settings)
+    this.#options = new LiveJobsOptions(settings)
     this.#random = random
     this.#balancers = balancerIds(settings)
-    this.#first = Number(id.slice(1)) % this.#balancers.length
+    this.#preferredBalancer = Number(id.slice(1)) % this.#balancers.length
   }
 
   inspect({ what }: InspectQuery): unknown {
     return what === 'status' ? { pending: this.#pending.size } : null
   }
 
-  protected override start(life: number): void {
-    this.#token = `${this.#id}.${life}.${this.#random.between(0, 0xffffff).toString(36)}`
-    this.#asks = new Asks({
+  protected override start(incarnation: number): void {
+    this.#token = `${this.#id}.${incarnation}.${this.#random.between(0, 0xffffff).toString(36)}`
+    this.#rpc = new RpcCaller({
       token: this.#token,
       timers: this.timers,
       silenceUs: () => this.#options.now.silenceUs,
@@ -65,8 +67,8 @@ export class JobsClient extends DisklessMachine {
   }
 
   protected override receive(from: EndpointId, message: unknown): void {
-    const body = readBody(message)
-    if (body === undefined || this.#asks?.receive(from, body) !== false) return
+    const body = parseRpcBody(message)
+    if (body === undefined || this.#rpc?.receive(from, body) !== false) return
     for (const { request } of [...this.#pending.values()]) request?.receive(from, body)
   }
 
@@ -79,7 +81,7 @@ export class JobsClient extends DisklessMachine {
         this.#options.set(control.name, control.value)
         return
       case 'give-up':
-        for (const pending of [...this.#pending.values()]) this.#unanswered(pending, 'stopped', 'nobody waits any more')
+        for (const pending of [...this.#pending.values()]) this.#endIndeterminate(pending, 'stopped', 'nobody waits any more')
         return
       case 'chore-done':
       case 'reach':
@@ -91,77 +93,84 @@ export class JobsClient extends DisklessMachine {
   }
 
   #invoke(operation: Operation): void {
-    const callOffTimeout = this.timers.after(operation.timeoutUs, () => this.#unanswered(pending, 'timeout', 'no answer in time'))
-    const pending: Pending = { operation, attempts: 0, isUnsure: false, callOff: () => undefined, callOffTimeout, request: null }
+    const cancelTimeout = this.timers.after(operation.timeoutUs, () => this.#endIndeterminate(pending, 'timeout', 'no answer in time'))
+    const pending: PendingOperation = {
+      operation,
+      attempts: 0,
+      isIndeterminate: false,
+      cancel: () => undefined,
+      cancelTimeout,
+      request: null,
+    }
     this.#pending.set(operation.id, pending)
-    if (operation.f === 'job' && wantsTasks(operation)) this.#request(pending)
-    else if (operation.f === 'job') this.#try(pending)
+    if (operation.f === 'job' && isMapReduceJob(operation)) this.#submitMapReduce(pending)
+    else if (operation.f === 'job') this.#sendJob(pending)
     else if (operation.f === 'get' && operation.via !== undefined) this.#ping(pending, operation.via)
-    else this.#end(pending, { outcome: 'fail', code: 'malformed', why: `servers of this mode do jobs, and no ${operation.f}` })
+    else this.#finish(pending, { outcome: 'fail', code: 'malformed', why: `servers of this mode do jobs, and no ${operation.f}` })
   }
 
-  /** The probe's question: is anybody there? */
-  #ping(pending: Pending, to: EndpointId): void {
+  /** Serves the health probe's `get` by pinging the node until it replies. */
+  #ping(pending: PendingOperation, to: EndpointId): void {
     pending.attempts++
-    pending.callOff =
-      this.#asks?.ask(to, { type: 'ping' }, (answer) => {
-        if (answer === null) this.#ping(pending, to)
-        else this.#end(pending, { outcome: 'ok', value: null, node: to })
-      }) ?? pending.callOff
+    pending.cancel =
+      this.#rpc?.call(to, { type: 'ping' }, (response) => {
+        if (response === null) this.#ping(pending, to)
+        else this.#finish(pending, { outcome: 'ok', value: null, node: to })
+      }) ?? pending.cancel
   }
 
-  #request(pending: Pending): void {
-    const spec = readSpec(pending.operation, `${this.#token}.job${pending.operation.id}`)
+  #submitMapReduce(pending: PendingOperation): void {
+    const spec = parseJobSpec(pending.operation, `${this.#token}.job${pending.operation.id}`)
     if (typeof spec === 'string') {
-      this.#end(pending, { outcome: 'fail', code: 'malformed', why: spec })
+      this.#finish(pending, { outcome: 'fail', code: 'malformed', why: spec })
       return
     }
-    const request = new Request({
+    const request = new JobSubmission({
       spec,
       coordinators: coordinatorIds(this.#options.now.coordinator),
       timers: this.timers,
       silenceUs: () => this.#options.now.silenceUs,
       send: (to, message) => this.output.send.push({ to, message }),
-      end: (result) => this.#end(pending, result),
+      end: (result) => this.#finish(pending, result),
     })
     pending.request = request
-    pending.callOff = () => request.drop()
+    pending.cancel = () => request.cancel()
   }
 
-  #try(pending: Pending): void {
+  #sendJob(pending: PendingOperation): void {
     const { key, value, via } = pending.operation
-    const to = via ?? this.#balancers[this.#first % this.#balancers.length] ?? ''
+    const to = via ?? this.#balancers[this.#preferredBalancer % this.#balancers.length] ?? ''
     pending.attempts++
-    const workMs = value === null || value === USUAL_WORK ? null : parseDuration(String(value))
+    const workMs = value === null || value === DEFAULT_WORK ? null : parseDuration(String(value))
     const job = { type: 'job', name: key, workUs: workMs === null ? null : Math.round(workMs * 1_000) }
-    const heard = (answer: Body | null, isUnsure: boolean): void => {
-      pending.isUnsure ||= isUnsure
-      const reply = answer === null ? undefined : readReply(answer)
+    const onReply = (response: RpcBody | null, isIndeterminate: boolean): void => {
+      pending.isIndeterminate ||= isIndeterminate
+      const reply = response === null ? undefined : parseJobReply(response)
       if (reply === undefined) {
         reached(situations.balancerFailover)
-        this.#first++
-        this.#try(pending)
+        this.#preferredBalancer++
+        this.#sendJob(pending)
       } else if (reply.type === 'done') {
         const [waited, worked] = [Math.round(reply.waitedUs / 1_000), Math.round(reply.workedUs / 1_000)]
         const note = `waited ${waited} ms, worked ${worked} ms`
-        this.#end(pending, { outcome: 'ok', value: reply.server, node: reply.server, note, facts: { waited, worked } })
+        this.#finish(pending, { outcome: 'ok', value: reply.server, node: reply.server, note, facts: { waited, worked } })
       } else {
-        const isKnown = !pending.isUnsure && !reply.maybe
-        this.#end(pending, { outcome: isKnown ? 'fail' : 'info', code: reply.code, why: reply.why })
+        const isDefinite = !pending.isIndeterminate && !reply.maybe
+        this.#finish(pending, { outcome: isDefinite ? 'fail' : 'info', code: reply.code, why: reply.why })
       }
     }
-    const isAlone = via !== undefined || this.#balancers.length === 1
-    pending.callOff = this.#asks?.ask(to, job, heard, isAlone) ?? pending.callOff
+    const isOnlyTarget = via !== undefined || this.#balancers.length === 1
+    pending.cancel = this.#rpc?.call(to, job, onReply, isOnlyTarget) ?? pending.cancel
   }
 
-  /** Whoever has the job may still do it. */
-  #unanswered(pending: Pending, code: string, why: string): void {
-    this.#end(pending, { outcome: 'info', code, why })
+  /** Ends the operation with outcome `info`: the job may still be executed. */
+  #endIndeterminate(pending: PendingOperation, code: string, why: string): void {
+    this.#finish(pending, { outcome: 'info', code, why })
   }
 
-  #end(pending: Pending, result: Omit<OperationResult, 'id' | 'attempts'>): void {
-    pending.callOff()
-    pending.callOffTimeout()
+  #finish(pending: PendingOperation, result: Omit<OperationResult, 'id' | 'attempts'>): void {
+    pending.cancel()
+    pending.cancelTimeout()
     const { id } = pending.operation
     const attempts = pending.request?.attempts ?? pending.attempts
     if (this.#pending.delete(id)) this.output.results.push({ id, attempts, ...result })

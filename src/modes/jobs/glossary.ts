@@ -1,7 +1,7 @@
-/** The words of jobs mode, in the order in which one would learn them. */
-import type { Term } from '../mode.ts'
+/** The glossary of jobs mode, in learning order. */
+import type { GlossaryEntry } from '../mode.ts'
 
-export const glossary: readonly Term[] = [
+export const glossary: readonly GlossaryEntry[] = [
   { word: 'job', means: 'something that keeps a server busy for a while; each job is done by one server' },
   { word: 'balancer', means: 'the process b0 that takes jobs from clients, and gives each one to a server' },
   { word: 'policy', means: 'how a balancer chooses the server for a job: set policy=least' },

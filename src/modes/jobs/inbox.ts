@@ -1,62 +1,63 @@
-/** Jobs that come in at a server or a balancer. A job that its asker repeats counts once, and gets the answer that it got before. */
+/**
+ * The receiving side of jobs mode's RPC, used by servers and balancers. It deduplicates retransmitted requests and resends their cached
+ * replies.
+ */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import { BoundedMap } from '../bounded-map.ts'
-import { type Body, type Job, type Reply, readJob } from './messages.ts'
+import { type JobReply, type JobRequest, parseJobRequest, type RpcBody } from './messages.ts'
 import { situations } from './situations.ts'
 
-/** Of the newest answers so many are known, in case one was lost. */
-const MOST_ANSWERS = 8_192
+const MAX_CACHED_REPLIES = 8_192
 
-/** Who asked, and the name of the question. */
-export interface Ticket {
+export interface ReplyAddress {
   readonly from: EndpointId
   readonly id: string
 }
 
-export class Inbox {
-  readonly #life: number
-  readonly #send: (to: EndpointId, body: Body) => void
-  readonly #remembers: boolean
-  readonly #inHand = new Set<string>()
-  readonly #answered = new BoundedMap<string, Reply>(MOST_ANSWERS)
+export class JobInbox {
+  readonly #incarnation: number
+  readonly #send: (to: EndpointId, body: RpcBody) => void
+  readonly #deduplicates: boolean
+  readonly #inProgress = new Set<string>()
+  readonly #replyCache = new BoundedMap<string, JobReply>(MAX_CACHED_REPLIES)
 
-  /** `remembers` false: a known-bad variant that takes each repeated question for a new one. */
-  constructor(life: number, send: (to: EndpointId, body: Body) => void, remembers = true) {
-    this.#life = life
+  /** `deduplicates` is false only in the known-bad variant `forget-repeats`. */
+  constructor(incarnation: number, send: (to: EndpointId, body: RpcBody) => void, deduplicates = true) {
+    this.#incarnation = incarnation
     this.#send = send
-    this.#remembers = remembers
+    this.#deduplicates = deduplicates
   }
 
-  /** A new job, or null where nothing is to do any more. */
-  take(from: EndpointId, body: Body): (Job & { readonly ticket: Ticket }) | null {
+  /** Returns the job if the request is new, or null if it is malformed, a duplicate, or addressed to another incarnation. */
+  accept(from: EndpointId, body: RpcBody): (JobRequest & { readonly ticket: ReplyAddress }) | null {
     const { id } = body
-    const job = body.type === 'job' ? readJob(body) : undefined
+    const job = body.type === 'job' ? parseJobRequest(body) : undefined
     if (typeof id !== 'string' || id.length > 96 || job === undefined) return null
-    if (body.life !== this.#life) {
-      this.#send(from, { type: 'other-life', life: this.#life, re: id })
+    if (body.life !== this.#incarnation) {
+      this.#send(from, { type: 'other-life', life: this.#incarnation, re: id })
       return null
     }
-    const name = `${from} ${id}`
-    const answer = this.#answered.get(name)
-    if (this.#remembers && answer !== undefined) {
+    const requestKey = `${from} ${id}`
+    const cached = this.#replyCache.get(requestKey)
+    if (this.#deduplicates && cached !== undefined) {
       reached(situations.repeatAnswered)
-      this.#send(from, { ...answer, re: id })
-    } else if (this.#remembers && this.#inHand.has(name)) {
+      this.#send(from, { ...cached, re: id })
+    } else if (this.#deduplicates && this.#inProgress.has(requestKey)) {
       reached(situations.repeatInProgress)
       this.#send(from, { type: 'got', re: id })
     } else {
-      this.#inHand.add(name)
+      this.#inProgress.add(requestKey)
       return { ...job, ticket: { from, id } }
     }
     return null
   }
 
-  answer({ from, id }: Ticket, reply: Reply): void {
-    const name = `${from} ${id}`
-    this.#inHand.delete(name)
-    this.#answered.keep(name, reply)
+  reply({ from, id }: ReplyAddress, reply: JobReply): void {
+    const requestKey = `${from} ${id}`
+    this.#inProgress.delete(requestKey)
+    this.#replyCache.getOrInsert(requestKey, reply)
     this.#send(from, { ...reply, re: id })
   }
 }

@@ -1,33 +1,33 @@
-/** Jobs mode: servers that take their time, and load balancers that share the work among them; and larger jobs, which a coordinator cuts into tasks. */
+/** Jobs mode: load balancers spread jobs over servers with queues, and a coordinator runs MapReduce jobs on the same servers. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { Alone } from '../council/alone.ts'
-import type { MakeDecider } from '../council/decider.ts'
-import { OnRaft } from '../council/on-raft.ts'
-import { Coordinator } from '../mapreduce/coordinator.ts'
+import { SingleController } from '../council/alone.ts'
+import type { ControllerLogicFactory } from '../council/decider.ts'
+import { ReplicatedController } from '../council/on-raft.ts'
+import { MapReduceCoordinator } from '../mapreduce/coordinator.ts'
 import { coordinatorIds } from '../mapreduce/coordinator-ids.ts'
-import { pictureOf } from '../mapreduce/picture.ts'
+import { taskOverviewOf } from '../mapreduce/picture.ts'
 import { situations as taskSituations } from '../mapreduce/situations.ts'
-import { commands, deciding, describe, keySubjects, subjects as taskSubjects } from '../mapreduce/view.ts'
-import type { ClusterPort, Mode } from '../mode.ts'
-import { Balancer } from './balancer.ts'
+import { bestCoordinatorStatus, commands, describeMapReduceEvent, keySubjects, subjects as taskSubjects } from '../mapreduce/view.ts'
+import type { ClusterInspector, Mode } from '../mode.ts'
+import { LoadBalancer } from './balancer.ts'
 import { balancerIds } from './balancer-ids.ts'
 import { bugs } from './bugs.ts'
-import { JobsClient, USUAL_WORK } from './client.ts'
+import { DEFAULT_WORK, JobsClient } from './client.ts'
 import { glossary } from './glossary.ts'
 import { liveChecks } from './live-checks.ts'
-import { predict } from './predict.ts'
-import { Server } from './server.ts'
-import { LiveOptions, readOptions, refuse, settings } from './settings.ts'
+import { predictJobsHealth } from './predict.ts'
+import { JobServer } from './server.ts'
+import { LiveJobsOptions, parseJobsOptions, settings, validateJobsSettings } from './settings.ts'
 import { situations } from './situations.ts'
-import { face, readServer, subjects, summarize } from './view.ts'
+import { asJobServerStatus, jobsStatusRow, subjects, summarize } from './view.ts'
 
-function coordinators({ settings: given }: ClusterPort): readonly EndpointId[] {
-  return coordinatorIds(readOptions(given).coordinator)
+function coordinators({ settings: given }: ClusterInspector): readonly EndpointId[] {
+  return coordinatorIds(parseJobsOptions(given).coordinator)
 }
 
 export const jobs: Mode = {
   name: 'jobs',
-  usualNodes: 4,
+  defaultNodeCount: 4,
   settings,
   presets: {},
   banner: {
@@ -46,7 +46,7 @@ export const jobs: Mode = {
       usage: ['job K [for=T]', 'job K lines="TEXT"', 'job K files=PATH out=PATH'],
       help: 'gives a job to a balancer, and answers which server did it; with lines= or files= all servers share it',
       examples: ['job photo', 'job film for=500ms', 'job photo via=b1', 'job count lines="aba abc cd"'],
-      value: { kind: 'for', fallback: USUAL_WORK, help: 'how long it takes; the setting work decides by default' },
+      value: { kind: 'for', defaultValue: DEFAULT_WORK, help: 'how long it takes; the setting work decides by default' },
     },
   ],
   dataOptions: [
@@ -78,33 +78,36 @@ export const jobs: Mode = {
     join: 'the servers of this mode are fixed: start with --nodes',
     leave: 'the servers of this mode are fixed; kill takes one away',
   },
-  refills: true,
-  createNode: (options) => new Server(options),
+  refillsAfterDiskLoss: true,
+  createNode: (options) => new JobServer(options),
   createClient: (options) => new JobsClient(options),
   helperKinds: [
-    { letter: 'b', name: 'balancer', inPath: true, several: true },
-    { letter: 'q', name: 'coordinator', disk: true },
+    { letter: 'b', name: 'balancer', inRequestPath: true, redundant: true },
+    { letter: 'q', name: 'coordinator', hasDisk: true },
   ],
-  helpers: (given) => [...balancerIds(given), ...coordinatorIds(readOptions(given).coordinator)],
+  helpers: (given) => [...balancerIds(given), ...coordinatorIds(parseJobsOptions(given).coordinator)],
   createHelper: (options) => {
-    if (options.id.startsWith('b')) return new Balancer(options)
-    const make: MakeDecider = (keeper) => new Coordinator(options, keeper, new LiveOptions(options.settings))
-    const helpers = coordinatorIds(readOptions(options.settings).coordinator)
-    return helpers.length === 1 ? new Alone(make, false) : new OnRaft({ ...options, helpers }, make, true)
+    if (options.id.startsWith('b')) return new LoadBalancer(options)
+    const createController: ControllerLogicFactory = (keeper) =>
+      new MapReduceCoordinator(options, keeper, new LiveJobsOptions(options.settings))
+    const helpers = coordinatorIds(parseJobsOptions(options.settings).coordinator)
+    return helpers.length === 1
+      ? new SingleController(createController, false)
+      : new ReplicatedController({ ...options, helpers }, createController, true)
   },
-  refuse,
-  predict,
+  validateSettings: validateJobsSettings,
+  predictHealth: predictJobsHealth,
   subjects: [...subjects, ...taskSubjects],
   keySubjects: keySubjects(coordinators),
-  commands: commands(coordinators),
+  viewCommands: commands(coordinators),
   liveChecks,
   counters: (status) => {
-    const said = readServer(status)
-    return said === null ? {} : { 'jobs-done': said.done, 'jobs-refused': said.refused, 'jobs-failed': said.failed }
+    const server = asJobServerStatus(status)
+    return server === null ? {} : { 'jobs-done': server.done, 'jobs-refused': server.refused, 'jobs-failed': server.failed }
   },
   summarize,
-  face,
-  tasks: (all) => pictureOf(deciding(all)),
-  describe,
-  checks: [],
+  statusRow: jobsStatusRow,
+  jobProgress: (all) => taskOverviewOf(bestCoordinatorStatus(all)),
+  describeEvent: describeMapReduceEvent,
+  finalChecks: [],
 }

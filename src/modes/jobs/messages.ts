@@ -1,47 +1,47 @@
-/** What clients, balancers and servers say to each other. A balancer is asked as a server is, and answers as one. */
+/** Messages between clients, balancers and servers. A balancer has the same RPC interface as a server. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { MAX_KEY_BYTES } from '../limits.ts'
 import { readCount, readEndpoint, readFields, readOneOf, readText } from '../shape.ts'
 
-/** A message to another endpoint; `id` and `re` are added by `Asks` and `Inbox`. */
-export interface Body {
+/** An RPC message. `RpcCaller` adds the request's `id`, and `JobInbox` echoes it in the reply as `re`. */
+export interface RpcBody {
   readonly type: string
   readonly [field: string]: unknown
 }
 
-export interface Job {
+export interface JobRequest {
   readonly name: string
-  /** How long it takes, microseconds; null: as long as the setting `work` says. */
+  /** The job's duration in microseconds, or null to use the setting `work`. */
   readonly workUs: number | null
 }
 
-const REFUSALS = ['overloaded', 'failed', 'no-server'] as const
-export type RefusalCode = (typeof REFUSALS)[number]
+const REFUSAL_CODES = ['overloaded', 'failed', 'no-server'] as const
+export type JobRefusalCode = (typeof REFUSAL_CODES)[number]
 
-export type Reply =
+export type JobReply =
   | { readonly type: 'done'; readonly server: EndpointId; readonly waitedUs: number; readonly workedUs: number }
-  /** `maybe`: a server that was asked before did not answer, so nobody knows whether it did the job. */
-  | { readonly type: 'not-done'; readonly code: RefusalCode; readonly why: string; readonly maybe: boolean }
+  /** `maybe` is true if an earlier attempt got no reply, so that the job may have been executed. */
+  | { readonly type: 'not-done'; readonly code: JobRefusalCode; readonly why: string; readonly maybe: boolean }
 
-export function readJob(raw: Body): Job | undefined {
+export function parseJobRequest(raw: RpcBody): JobRequest | undefined {
   const name = readText(raw.name, MAX_KEY_BYTES)
   const workUs = raw.workUs === null ? null : readCount(raw.workUs)
   return name === undefined || workUs === undefined ? undefined : { name, workUs }
 }
 
-export function readReply(raw: Body): Reply | undefined {
+export function parseJobReply(raw: RpcBody): JobReply | undefined {
   if (raw.type === 'done') {
     const [server, waitedUs, workedUs] = [readEndpoint(raw.server), readCount(raw.waitedUs), readCount(raw.workedUs)]
     return server === undefined || waitedUs === undefined || workedUs === undefined
       ? undefined
       : { type: 'done', server, waitedUs, workedUs }
   }
-  const [code, why] = [readOneOf(raw.code, REFUSALS), readText(raw.why)]
+  const [code, why] = [readOneOf(raw.code, REFUSAL_CODES), readText(raw.why)]
   if (raw.type !== 'not-done' || code === undefined || why === undefined) return undefined
   return { type: 'not-done', code, why, maybe: raw.maybe === true }
 }
 
-export function readBody(raw: unknown): Body | undefined {
+export function parseRpcBody(raw: unknown): RpcBody | undefined {
   const fields = readFields(raw)
-  return typeof fields?.type === 'string' ? (fields as Body) : undefined
+  return typeof fields?.type === 'string' ? (fields as RpcBody) : undefined
 }

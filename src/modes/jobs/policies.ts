@@ -1,38 +1,43 @@
-/** How a balancer chooses among servers. Each choice goes by what this balancer knows, and by nothing else. */
+/**
+ * Load balancing policies: (weighted) round robin, random, least request, power of two choices, and EWMA latency. Each uses only this
+ * balancer's local view.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
 import { SECOND } from '../../machine/time.ts'
-import { eachHas, type JobsOptions } from './settings.ts'
+import { type JobsOptions, valueForServer } from './settings.ts'
 
-export interface Candidate {
+export interface ServerCandidate {
   readonly id: EndpointId
-  /** Its place in the list of all servers, from 0. */
+  /** The server's index in the list of all servers. */
   readonly place: number
-  /** Jobs that it has, as far as the balancer knows. */
+  /** Number of open jobs at the server, as far as the balancer knows. */
   readonly open: number
-  /** How long its newest jobs took on average, the waiting included; null: none has been answered yet. */
+  /** Moving average of the server's latency, queueing included; null before its first completed job. */
   readonly latencyUs: number | null
-  /** How long this balancer has had no job open at it; 0 while it has one. */
+  /** Time since this balancer last had a job open at the server; 0 while it has one. */
   readonly idleUs: number
 }
 
 /** The time constant with which old latency samples decay. */
 const DECAY_US = SECOND
-/** The least weight of the newest sample in the average of a server. */
-const NEWEST = 0.2
+/** Minimum weight of the newest sample in a server's moving average. */
+const MIN_SAMPLE_WEIGHT = 0.2
 
 function decay(idleUs: number): number {
   return Math.exp(-idleUs / DECAY_US)
 }
 
-/** The moving average with one more sample. The longer the server was idle before this job, the less its old average weighs. */
-export function withSample(averageUs: number | null, sampleUs: number, idleUs: number): number {
-  const old = (1 - NEWEST) * decay(idleUs)
-  return averageUs === null ? sampleUs : averageUs * old + sampleUs * (1 - old)
+/** Adds a sample to the moving average. The longer the server was idle before this job, the less its old average weighs. */
+export function updateEwma(averageUs: number | null, sampleUs: number, idleUs: number): number {
+  const oldWeight = (1 - MIN_SAMPLE_WEIGHT) * decay(idleUs)
+  return averageUs === null ? sampleUs : averageUs * oldWeight + sampleUs * (1 - oldWeight)
 }
 
-/** One full turn, as places in the list of servers. Weights 3 and 1: 0 0 0 1, or smooth 0 0 1 0, as nginx has it. */
-export function fullTurn(weights: readonly number[], order: 'blocks' | 'smooth'): readonly number[] {
+/**
+ * One cycle of weighted round robin, as server indexes. Weights 3 and 1 give 0 0 0 1 in blocks, or 0 0 1 0 with nginx's smooth algorithm.
+ */
+export function weightedSchedule(weights: readonly number[], order: 'blocks' | 'smooth'): readonly number[] {
   if (order === 'blocks') return weights.flatMap((weight, place) => Array.from({ length: weight }, () => place))
   const sum = weights.reduce((all, weight) => all + weight, 0)
   const credit = weights.map(() => 0)
@@ -44,80 +49,78 @@ export function fullTurn(weights: readonly number[], order: 'blocks' | 'smooth')
   })
 }
 
-export class Chooser {
+export class ServerPicker {
   readonly #random: Random
-  readonly #servers: number
-  /** For which settings the turn was made. */
-  #made = ''
-  #turn: readonly number[] = []
-  #at = 0
+  readonly #serverCount: number
+  #scheduleKey = ''
+  #schedule: readonly number[] = []
+  #scheduleIndex = 0
 
-  constructor(servers: number, random: Random) {
-    this.#servers = servers
+  constructor(serverCount: number, random: Random) {
+    this.#serverCount = serverCount
     this.#random = random
   }
 
-  /** Null if there is none. */
-  choose(among: readonly Candidate[], options: JobsOptions): Candidate | null {
-    return among.length === 0 ? null : this.#by(among, options)
+  pick(candidates: readonly ServerCandidate[], options: JobsOptions): ServerCandidate | null {
+    return candidates.length === 0 ? null : this.#pickByPolicy(candidates, options)
   }
 
-  #by(among: readonly Candidate[], options: JobsOptions): Candidate {
+  #pickByPolicy(candidates: readonly ServerCandidate[], options: JobsOptions): ServerCandidate {
     switch (options.policy) {
       case 'round-robin':
-        return this.#inTurn(among, [1], 'blocks')
+        return this.#pickRoundRobin(candidates, [1], 'blocks')
       case 'weighted':
-        return this.#inTurn(among, options.weights, options.order)
+        return this.#pickRoundRobin(candidates, options.weights, options.order)
       case 'random':
-        return this.#random.pick(among)
+        return this.#random.pick(candidates)
       case 'least':
       case 'pull':
-        return this.#lowest(among, ({ open }) => open)
+        return this.#pickLowestCost(candidates, ({ open }) => open)
       case 'two-choices':
-        return this.#ofTwo(among)
+        return this.#pickBestOfTwo(candidates)
       case 'ewma':
-        return this.#fastest(among)
+        return this.#pickByEwma(candidates)
     }
   }
 
-  #inTurn(among: readonly Candidate[], weights: readonly number[], order: 'blocks' | 'smooth'): Candidate {
-    const wanted = `${order} ${weights.join()}`
-    if (wanted !== this.#made) {
-      const all = Array.from({ length: this.#servers }, (_, place) => eachHas(weights, place))
-      this.#turn = fullTurn(all, order)
-      this.#at = 0
-      this.#made = wanted
+  #pickRoundRobin(candidates: readonly ServerCandidate[], weights: readonly number[], order: 'blocks' | 'smooth'): ServerCandidate {
+    const key = `${order} ${weights.join()}`
+    if (key !== this.#scheduleKey) {
+      const all = Array.from({ length: this.#serverCount }, (_, place) => valueForServer(weights, place))
+      this.#schedule = weightedSchedule(all, order)
+      this.#scheduleIndex = 0
+      this.#scheduleKey = key
     }
     for (;;) {
-      const place = this.#turn[this.#at]
-      this.#at = (this.#at + 1) % this.#turn.length
-      const found = among.find((one) => one.place === place)
+      const place = this.#schedule[this.#scheduleIndex]
+      this.#scheduleIndex = (this.#scheduleIndex + 1) % this.#schedule.length
+      const found = candidates.find((candidate) => candidate.place === place)
       if (found !== undefined) return found
     }
   }
 
-  /** Equals are drawn at random: in turn, several balancers would all go to the same one. */
-  #lowest(among: readonly Candidate[], cost: (one: Candidate) => number): Candidate {
-    const least = Math.min(...among.map(cost))
-    const best = among.filter((one) => cost(one) === least)
+  /** Ties are broken at random; otherwise several balancers would all pick the same server. */
+  #pickLowestCost(candidates: readonly ServerCandidate[], cost: (candidate: ServerCandidate) => number): ServerCandidate {
+    const minCost = Math.min(...candidates.map(cost))
+    const best = candidates.filter((candidate) => cost(candidate) === minCost)
     return this.#random.pick(best)
   }
 
-  #ofTwo(among: readonly Candidate[]): Candidate {
-    const first = this.#random.pick(among)
-    const others = among.filter((one) => one !== first)
+  #pickBestOfTwo(candidates: readonly ServerCandidate[]): ServerCandidate {
+    const first = this.#random.pick(candidates)
+    const others = candidates.filter((candidate) => candidate !== first)
     if (others.length === 0) return first
     const second = this.#random.pick(others)
     return second.open < first.open ? second : first
   }
 
   /**
-   * A server that has not answered yet is taken to be as fast as the others are on average. The latency of an idle server decays towards zero, so
-   * each one is tried again at some time. That of a busy one does not, or a server that hangs would attract all jobs.
+   * Picks the lowest latency × (open jobs + 1). A server without samples gets the mean latency of the others. An idle server's latency
+   * decays towards zero, so that it is eventually retried; a busy server's does not, or a hung server would attract all jobs.
    */
-  #fastest(among: readonly Candidate[]): Candidate {
-    const known = among.flatMap(({ latencyUs }) => latencyUs ?? [])
-    const mean = known.length === 0 ? 1 : known.reduce((sum, us) => sum + us, 0) / known.length
-    return this.#lowest(among, ({ latencyUs, idleUs, open }) => (latencyUs ?? mean) * decay(idleUs) * (open + 1))
+  #pickByEwma(candidates: readonly ServerCandidate[]): ServerCandidate {
+    const latencies = candidates.flatMap(({ latencyUs }) => latencyUs ?? [])
+    const mean = latencies.length === 0 ? 1 : latencies.reduce((sum, us) => sum + us, 0) / latencies.length
+    return this.#pickLowestCost(candidates, ({ latencyUs, idleUs, open }) => (latencyUs ?? mean) * decay(idleUs) * (open + 1))
   }
 }

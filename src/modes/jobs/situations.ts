@@ -1,4 +1,4 @@
-/** The rare situations that servers, balancers and their clients handle. */
+/** Coverage points for the rare situations that servers, balancers and their clients handle. */
 import { declareSituations } from '../../machine/situations.ts'
 
 export const situations = declareSituations('jobs', {

@@ -1,32 +1,32 @@
-/** How the lab sees servers and their balancers: the subjects of `expect`, the status line's facts, a row of the screen. */
+/** Presents servers and balancers to the lab: `expect` subjects, the cluster summary and status rows. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { isNode, some } from '../../machine/ids.ts'
-import type { Face } from '../face.ts'
-import { coordinatorFace } from '../mapreduce/view.ts'
-import type { Concern, NodeView, StatusFact, SubjectSpec, Summary } from '../mode.ts'
+import { abbreviateIds, isNode } from '../../machine/ids.ts'
+import type { NodeStatusRow } from '../face.ts'
+import { coordinatorStatusRow } from '../mapreduce/view.ts'
+import type { ClusterSummary, HealthConcern, NodeView, StatusFact, SubjectSpec } from '../mode.ts'
 import type { BalancerStatus } from './balancer.ts'
-import type { ServerStatus } from './server.ts'
+import type { JobServerStatus } from './server.ts'
 
-/** Older statuses say nothing about now. */
-const FRESH_MS = 1_500
+/** A status older than this is left out of the summary. */
+const MAX_STATUS_AGE_MS = 1_500
 const UNKNOWN = '–'
 
-export function readServer(status: unknown): ServerStatus | null {
-  return typeof status === 'object' && status !== null && 'role' in status && status.role === 'server' ? (status as ServerStatus) : null
+export function asJobServerStatus(status: unknown): JobServerStatus | null {
+  return typeof status === 'object' && status !== null && 'role' in status && status.role === 'server' ? (status as JobServerStatus) : null
 }
 
-export function readBalancer(status: unknown): BalancerStatus | null {
+export function asBalancerStatus(status: unknown): BalancerStatus | null {
   return typeof status === 'object' && status !== null && 'role' in status && status.role === 'balancer' ? (status as BalancerStatus) : null
 }
 
-export function openAt({ open }: BalancerStatus): number {
+export function totalOpenJobs({ open }: BalancerStatus): number {
   return Object.values(open).reduce((sum, count) => sum + count, 0)
 }
 
-function aboutNode(
+function nodeSubject(
   name: string,
   help: string,
-  ofServer: (status: ServerStatus) => number | null,
+  ofServer: (status: JobServerStatus) => number | null,
   ofBalancer: (status: BalancerStatus) => number | null = () => null,
 ): SubjectSpec {
   return {
@@ -34,52 +34,57 @@ function aboutNode(
     args: 'node',
     help,
     read: (nodes, id) => {
-      const status = nodes.find((one) => one.id === id && one.state === 'live')?.status
-      const [server, balancer] = [readServer(status), readBalancer(status)]
+      const status = nodes.find((node) => node.id === id && node.state === 'live')?.status
+      const [server, balancer] = [asJobServerStatus(status), asBalancerStatus(status)]
       return server !== null ? ofServer(server) : balancer !== null ? ofBalancer(balancer) : null
     },
   }
 }
 
 export const subjects: readonly SubjectSpec[] = [
-  aboutNode(
+  nodeSubject(
     'waiting',
     'how many jobs wait there: waiting(n1), waiting(b0)',
     ({ waiting }) => waiting,
     ({ waiting }) => waiting,
   ),
-  aboutNode('running', 'how many jobs a server does now; of a balancer: how many are open at servers', ({ running }) => running, openAt),
-  aboutNode(
+  nodeSubject(
+    'running',
+    'how many jobs a server does now; of a balancer: how many are open at servers',
+    ({ running }) => running,
+    totalOpenJobs,
+  ),
+  nodeSubject(
     'done',
     'how many jobs it has done since it started',
     ({ done }) => done,
     ({ done }) => done,
   ),
-  aboutNode(
+  nodeSubject(
     'refused',
     'how many jobs it turned away because too many wait; of a balancer: all that were not done',
     ({ refused }) => refused,
     ({ notDone }) => notDone,
   ),
-  aboutNode('failures', 'how many jobs failed there', ({ failed }) => failed),
-  aboutNode('speed', 'how many jobs it did in the last second', ({ perSecond }) => perSecond),
+  nodeSubject('failures', 'how many jobs failed there', ({ failed }) => failed),
+  nodeSubject('speed', 'how many jobs it did in the last second', ({ perSecond }) => perSecond),
   {
     name: 'longest-queue',
     args: 'none',
     help: 'how many jobs wait at the server where most wait',
     read: (nodes) => {
-      const waiting = nodes.flatMap(({ state, status }) => (state === 'live' ? (readServer(status)?.waiting ?? []) : []))
+      const waiting = nodes.flatMap(({ state, status }) => (state === 'live' ? (asJobServerStatus(status)?.waiting ?? []) : []))
       return waiting.length === 0 ? null : Math.max(...waiting)
     },
   },
 ]
 
-export function summarize(nodes: readonly NodeView[]): Summary {
+export function summarize(nodes: readonly NodeView[]): ClusterSummary {
   const servers = nodes.flatMap(({ id, state, status, statusAgeMs }) => {
-    const said = state === 'live' && statusAgeMs <= FRESH_MS ? readServer(status) : null
-    return said === null ? [] : [{ id, ...said }]
+    const reported = state === 'live' && statusAgeMs <= MAX_STATUS_AGE_MS ? asJobServerStatus(status) : null
+    return reported === null ? [] : [{ id, ...reported }]
   })
-  const sum = (of: (server: ServerStatus) => number): number => servers.reduce((all, server) => all + of(server), 0)
+  const sum = (of: (server: JobServerStatus) => number): number => servers.reduce((all, server) => all + of(server), 0)
   const full = servers.filter(isFull).map(({ id }) => id)
   return {
     leader: null,
@@ -92,45 +97,45 @@ export function summarize(nodes: readonly NodeView[]): Summary {
   }
 }
 
-function isFull({ waiting, bound, running, slots }: ServerStatus): boolean {
+function isFull({ waiting, bound, running, slots }: JobServerStatus): boolean {
   return running >= slots && waiting >= Math.max(1, bound)
 }
 
-function concernOf(full: readonly EndpointId[]): Concern {
+function concernOf(full: readonly EndpointId[]): HealthConcern {
   if (full.length === 0) return { kind: 'none' }
-  return { kind: 'degraded', why: `${some(full)} ${full.length === 1 ? 'is full and refuses' : 'are full and refuse'} jobs` }
+  return { kind: 'degraded', why: `${abbreviateIds(full)} ${full.length === 1 ? 'is full and refuses' : 'are full and refuse'} jobs` }
 }
 
-export function face({ id, state, status }: NodeView): Face {
+export function jobsStatusRow({ id, state, status }: NodeView): NodeStatusRow {
   const live = state === 'live' ? status : null
   const shown = { weight: live === null ? ('none' as const) : ('plain' as const), strip: null }
-  if (id.startsWith('q')) return coordinatorFace(live)
+  if (id.startsWith('q')) return coordinatorStatusRow(live)
   if (!isNode(id)) {
-    const said = readBalancer(live)
+    const reported = asBalancerStatus(live)
     return {
       ...shown,
-      // What it is called stands with its kind.
+      // A balancer needs no role, because its helper kind already labels the row.
       role: null,
       facts: [
-        fact('waiting', said?.waiting),
-        fact('open', said === null ? undefined : openAt(said)),
-        fact('done', said?.done),
-        fact('not done', said?.notDone),
+        fact('waiting', reported?.waiting),
+        fact('open', reported === null ? undefined : totalOpenJobs(reported)),
+        fact('done', reported?.done),
+        fact('not done', reported?.notDone),
       ],
     }
   }
-  const said = readServer(live)
+  const reported = asJobServerStatus(live)
   return {
     ...shown,
-    role: said === null ? null : 'server',
+    role: reported === null ? null : 'server',
     facts: [
-      fact('queue', said?.waiting, said !== null && isFull(said)),
-      fact('doing', said?.running),
-      fact('done', said?.done),
-      fact('refused', said?.refused),
-      fact('failed', said?.failed, (said?.failed ?? 0) > 0),
-      { name: 'speed', value: said === null ? UNKNOWN : `${said.perSecond}/s` },
-      { name: 'task', value: said === null ? UNKNOWN : (said.tasks.doing[0] ?? 'none') },
+      fact('queue', reported?.waiting, reported !== null && isFull(reported)),
+      fact('doing', reported?.running),
+      fact('done', reported?.done),
+      fact('refused', reported?.refused),
+      fact('failed', reported?.failed, (reported?.failed ?? 0) > 0),
+      { name: 'speed', value: reported === null ? UNKNOWN : `${reported.perSecond}/s` },
+      { name: 'task', value: reported === null ? UNKNOWN : (reported.tasks.doing[0] ?? 'none') },
     ],
   }
 }

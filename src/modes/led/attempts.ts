@@ -1,57 +1,59 @@
 /**
- * What this life of a node has done with each session's attempts, so that "certainly not done" is never a lie: the network may
- * deliver a second copy of a request whenever it likes. A refused attempt must not run when the node leads later, and an
- * attempt that was taken into the log must not be refused for certain when the node leads no more.
+ * Tracks which write attempts this incarnation refused or appended, so that a definite refusal stays true although the network may
+ * duplicate a request. A refused attempt must not run if the node becomes leader later, and an appended attempt must not be definitely
+ * refused after the node steps down.
  *
- * Attempts only grow within a session, so the highest of each kind stands for all below it.
+ * Attempt numbers only grow within a session, so the highest of each kind covers all lower ones.
  */
-import { RecentMap } from '../recent-map.ts'
+import { RecencyMap } from '../recent-map.ts'
 
-const MOST_SESSIONS = 4_096
+const MAX_SESSIONS = 4_096
 
-export class Attempts {
-  private readonly refused = new Highest()
-  private readonly taken = new Highest()
+export class AttemptTracker {
+  private readonly refused = new HighestAttempts()
+  private readonly appended = new HighestAttempts()
 
-  refuse(session: number, attempt: number): void {
+  recordRefused(session: number, attempt: number): void {
     this.refused.raise(session, attempt)
   }
 
   /**
-   * A write that the node refuses. Answers whether that is for certain, so that no copy of this attempt has run or ever will. Copies come to this
-   * node alone: this life remembers, a later one refuses what is meant for this one, and an earlier one may have run only what was meant for it.
+   * Records a refused write and returns whether the refusal is definite: no copy of the attempt has run or ever will. Copies reach only
+   * this node, and only the incarnation named in the attempt may run it.
    */
-  refuseForCertain({ session, attempt, life }: { session: number; attempt: number; life: number }, ownLife: number): boolean {
-    const mayHaveRun = life !== 0 && (life !== ownLife || this.mayHaveRun(session, attempt))
-    this.refuse(session, attempt)
+  refuseWrite(
+    { session, attempt, life: incarnation }: { session: number; attempt: number; life: number },
+    ownIncarnation: number,
+  ): boolean {
+    const mayHaveRun = incarnation !== 0 && (incarnation !== ownIncarnation || this.mayHaveRun(session, attempt))
+    this.recordRefused(session, attempt)
     return !mayHaveRun
   }
 
-  /** The attempt became an entry of this node's log. */
-  take(session: number, attempt: number): void {
-    this.taken.raise(session, attempt)
+  recordAppended(session: number, attempt: number): void {
+    this.appended.raise(session, attempt)
   }
 
   mustStayRefused(session: number, attempt: number): boolean {
-    return attempt <= this.refused.of(session)
+    return attempt <= this.refused.get(session)
   }
 
   mayHaveRun(session: number, attempt: number): boolean {
-    return attempt <= this.taken.of(session)
+    return attempt <= this.appended.get(session)
   }
 }
 
-/** The highest attempt of each session; the session touched longest ago is forgotten first. */
-class Highest {
-  private readonly bySession = new RecentMap<number, number>()
+/** The highest attempt number of each session, with least-recently-used eviction. */
+class HighestAttempts {
+  private readonly bySession = new RecencyMap<number, number>()
 
-  of(session: number): number {
+  get(session: number): number {
     return this.bySession.get(session) ?? -1
   }
 
   raise(session: number, attempt: number): void {
-    this.bySession.set(session, Math.max(this.of(session), attempt))
+    this.bySession.set(session, Math.max(this.get(session), attempt))
     const { oldest, size } = this.bySession
-    if (size > MOST_SESSIONS && oldest !== null) this.bySession.delete(oldest.key)
+    if (size > MAX_SESSIONS && oldest !== null) this.bySession.delete(oldest.key)
   }
 }

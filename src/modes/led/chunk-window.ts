@@ -1,48 +1,48 @@
 /**
- * How somebody gets a store in chunks that may be lost: first one, and once the receiver has said which it wants next, so many at a time.
- * Whatever is lost, doubled or late, it goes on where the receiver is.
+ * The sender's go-back-N window for a snapshot transfer. Only the first chunk is sent until the receiver acknowledges. After loss,
+ * duplication or delay, sending resumes at the chunk that the receiver requests.
  */
 
-/** Chunks on their way to one receiver: 72 kB, of the 106 that may leave for one receiver at once (node/pace.ts). */
-const WINDOW = 12
+/** Chunks in flight to one receiver: 72 kB, within the 106 kB burst that send pacing allows per receiver. */
+const WINDOW_CHUNKS = 12
 
 export class ChunkWindow {
-  /** The chunk that the receiver wants next, as it says; null until it has. */
-  wanted: number | null = null
-  /** The next to leave. */
+  /** The next chunk that the receiver has requested; null before its first reply. */
+  requested: number | null = null
+  /** The next chunk to send. */
   next = 0
-  /** When something last left or arrived. */
-  movedUs: number
+  /** When a chunk was last sent or newly acknowledged. */
+  lastActivityUs: number
   readonly total: number
-  /** Sent again from here on because the receiver missed it. */
-  private repeated: number | null = null
+  /** The chunk from which the last retransmission started. */
+  private resentFrom: number | null = null
 
   constructor(total: number, nowUs: number) {
     this.total = total
-    this.movedUs = nowUs
+    this.lastActivityUs = nowUs
   }
 
-  /** Where the window ends. */
+  /** The exclusive end of the window. */
   get end(): number {
-    return this.wanted === null ? 1 : Math.min(this.wanted + WINDOW, this.total)
+    return this.requested === null ? 1 : Math.min(this.requested + WINDOW_CHUNKS, this.total)
   }
 
-  /** `missing`: it has later ones, and threw them away. */
-  wants(next: number, missing: boolean, nowUs: number): void {
-    if (next > (this.wanted ?? -1)) {
+  /** `missing`: the receiver got later chunks out of order and discarded them. */
+  acknowledge(next: number, missing: boolean, nowUs: number): void {
+    if (next > (this.requested ?? -1)) {
       this.next = Math.max(this.next, next)
-      this.movedUs = nowUs
+      this.lastActivityUs = nowUs
     } else if (!missing) return
-    this.wanted = next
-    // Once is enough: each of the later ones says so.
-    if (!missing || this.repeated === next) return
-    this.repeated = next
+    this.requested = next
+    // Every discarded chunk reports the same gap, so retransmit only once per gap.
+    if (!missing || this.resentFrom === next) return
+    this.resentFrom = next
     this.next = next
   }
 
-  /** Nothing was heard for a while. Behind the last chunk the receiver owes an answer, for which it is sent that one again. */
-  again(): void {
-    this.repeated = null
-    this.next = Math.min(this.wanted ?? 0, this.total - 1)
+  /** Rewinds after a timeout. If all chunks were acknowledged, the last is resent to prompt the receiver's final reply. */
+  rewind(): void {
+    this.resentFrom = null
+    this.next = Math.min(this.requested ?? 0, this.total - 1)
   }
 }

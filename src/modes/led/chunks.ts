@@ -1,14 +1,14 @@
-/** Parts of any length as chunks of one length, and back. Before each part stands how long it is: u32, little-endian. */
+/** Packs variable-length snapshot parts into fixed-size chunks, and back. Each part is prefixed with its length (u32, little-endian). */
 import { assert } from '../../machine/assert.ts'
 
 const LENGTH_BYTES = 4
 
-/** Takes the parts one by one, when their chunk is asked for. The last chunk is never full, and may be empty. */
-export function* chunksOf(parts: Iterable<Uint8Array>, chunkBytes: number): Generator<Uint8Array> {
+/** Consumes the parts lazily. The last chunk is never full, and may be empty. */
+export function* splitIntoChunks(parts: Iterable<Uint8Array>, chunkBytes: number): Generator<Uint8Array> {
   let chunk = new Uint8Array(chunkBytes)
   let used = 0
   for (const part of parts) {
-    for (const piece of [lengthOf(part), part]) {
+    for (const piece of [encodeLength(part), part]) {
       for (let at = 0; at < piece.length; ) {
         const taken = piece.subarray(at, at + chunkBytes - used)
         chunk.set(taken, used)
@@ -24,7 +24,7 @@ export function* chunksOf(parts: Iterable<Uint8Array>, chunkBytes: number): Gene
   yield chunk.slice(0, used)
 }
 
-export function* partsOf(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
+export function* joinChunks(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
   const total = chunks.reduce((sum, { length }) => sum + length, 0)
   let [number, at, read] = [0, 0, 0]
   const take = (length: number): Uint8Array => {
@@ -44,7 +44,7 @@ export function* partsOf(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
   while (read < total) yield take(new DataView(take(LENGTH_BYTES).buffer).getUint32(0, true))
 }
 
-function lengthOf(part: Uint8Array): Uint8Array {
+function encodeLength(part: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(LENGTH_BYTES)
   new DataView(bytes.buffer).setUint32(0, part.length, true)
   return bytes

@@ -1,66 +1,65 @@
-/** One operation of a client at work: its attempts, which of them were refused, and what its end means. */
+/** The client's state for one operation in flight: its attempts, which were refused, and how that maps to an outcome (ok, fail or info). */
 import type { EndpointId, Operation, OperationResult } from '../../machine/contract.ts'
-import type { Rpc } from '../rpc.ts'
-import type { Manner } from './manner.ts'
+import type { RpcSemantics } from '../rpc.ts'
+import type { ClientProfile } from './manner.ts'
 import type { NodeReply } from './messages.ts'
 
 type Reply = Extract<NodeReply, { type: 'reply' }>
 type Refusal = Extract<NodeReply, { type: 'refusal' }>
 type ChangeReply = Extract<NodeReply, { type: 'change-reply' }>
 
-/** How an operation begins. */
-export interface Begun {
-  readonly phase: Job['phase']
+export interface PendingOperationOptions {
+  readonly phase: PendingOperation['phase']
   readonly request: string
   readonly nowUs: number
-  readonly manner: Manner
-  readonly rpc: Rpc
+  readonly profile: ClientProfile
+  readonly rpc: RpcSemantics
 }
 
-export class Job {
-  readonly #manner: Manner
+export class PendingOperation {
+  readonly #profile: ClientProfile
   readonly operation: Operation
   readonly deadlineUs: number
-  /** at-most-once for whatever is no write: to read again does no harm. */
-  readonly rpc: Rpc
-  /** `open`: the session it needs is being opened; nothing of the operation itself was sent. */
+  /** The RPC semantics. Operations other than writes use at-most-once, since retrying them is harmless. */
+  readonly rpc: RpcSemantics
+  /** `open` while a session is being opened; the operation itself has not been sent yet. */
   phase: 'open' | 'run'
-  /** Names what was asked in this phase; every attempt of the phase shares it. */
+  /** The request id, shared by all attempts of the current phase. */
   request: string
   serial = 0
-  /** Where the newest attempt went, and its number. */
+  /** The node to which the latest attempt was sent. */
   target: EndpointId | null = null
   attempt = 0
-  /** The newest attempt has neither been answered nor refused. */
+  /** Whether the latest attempt still awaits a reply or refusal. */
   waiting = false
   retryUs: number
-  silences = 0
+  timeouts = 0
   refusals = 0
   private sent = 0
   private readonly refusedAttempts = new Set<number>()
   private lastCode: string | null = null
-  /** The leader that the newest refusal named. */
-  private named: EndpointId | null = null
-  /** A change of the members begins only in the term and the configuration that its question names; 0 names none. */
+  /** The leader named by the latest refusal. */
+  private leaderHint: EndpointId | null = null
+  /** The term and configuration index that a membership change is conditional on; 0 until they are known. */
   seen = { term: 0, index: 0 }
-  /** The term that each attempt of a change named: only the leader of that term can begin it. */
-  private readonly namedTerms = new Map<number, number>()
-  /** What a change waits for. */
-  private waitsFor: string | null = null
+  /** The term named by each attempt of a membership change. Only that term's leader can start the change. */
+  private readonly attemptTerms = new Map<number, number>()
+  /** The leader's latest explanation of why a membership change is still pending. */
+  private waitReason: string | null = null
 
-  constructor(operation: Operation, { phase, request, nowUs, manner, rpc }: Begun) {
+  constructor(operation: Operation, { phase, request, nowUs, profile, rpc }: PendingOperationOptions) {
     this.operation = operation
     this.rpc = rpc
-    this.#manner = manner
+    this.#profile = profile
     this.phase = phase
     this.request = request
     this.deadlineUs = nowUs + operation.timeoutUs
     this.retryUs = nowUs
   }
 
-  sentAttempt(attempt: number, target: EndpointId, retryUs: number): void {
+  recordAttempt(attempt: number, target: EndpointId, retryUs: number): void {
     if (this.phase === 'run') this.sent++
-    if (this.isChange) this.namedTerms.set(attempt, this.seen.term)
+    if (this.isChange) this.attemptTerms.set(attempt, this.seen.term)
     if (this.isChange && this.seen.term === 0) this.refusedAttempts.add(attempt)
     this.attempt = attempt
     this.target = target
@@ -68,10 +67,10 @@ export class Job {
     this.retryUs = retryUs
   }
 
-  /** True if the refusal is of the newest attempt. */
-  refusedBy(refusal: Refusal): boolean {
+  /** Returns true if the refusal is for the latest attempt. */
+  handleRefusal(refusal: Refusal): boolean {
     this.lastCode = refusal.code
-    this.named = refusal.leader
+    this.leaderHint = refusal.leader
     if (this.phase === 'run' && refusal.definite) this.refusedAttempts.add(refusal.attempt)
     if (refusal.attempt !== this.attempt || !this.waiting) return false
     this.waiting = false
@@ -79,23 +78,24 @@ export class Job {
     return true
   }
 
-  /** A question about the members rather than about data. */
+  /** Whether this is a membership change rather than a data operation. */
   get isChange(): boolean {
-    return this.#manner.changes.includes(this.operation.f)
+    return this.#profile.membershipOperations.includes(this.operation.f)
   }
 
-  /** The leader's answer to a change; null while it goes on. */
-  changed({ state, why, term, index, attempt, neverBegun }: ChangeReply, node: EndpointId): OperationResult | null {
+  /** Returns the result of a membership change, or null while the change is in progress. */
+  handleChangeReply({ state, why, term, index, attempt, neverBegun }: ChangeReply, node: EndpointId): OperationResult | null {
     const { id } = this.operation
     this.waiting = false
     this.seen = { term, index }
-    this.waitsFor = why
+    this.waitReason = why
     switch (state) {
       case 'done':
         return { id, outcome: 'ok', node, attempts: this.sent }
       case 'refused':
         this.refusedAttempts.add(attempt)
-        for (const [earlier, named] of this.namedTerms) if (neverBegun === true && named === term) this.refusedAttempts.add(earlier)
+        for (const [earlier, namedTerm] of this.attemptTerms)
+          if (neverBegun === true && namedTerm === term) this.refusedAttempts.add(earlier)
         return this.giveUp('refused', why)
       case 'slow':
         return { id, outcome: 'info', code: 'slow', why, attempts: this.sent }
@@ -105,83 +105,83 @@ export class Job {
     }
   }
 
-  enterRun(request: string, serial: number, nowUs: number): void {
+  startRunPhase(request: string, serial: number, nowUs: number): void {
     this.phase = 'run'
     this.request = request
     this.serial = serial
     this.waiting = false
     this.retryUs = nowUs
-    this.silences = 0
+    this.timeouts = 0
     this.refusals = 0
   }
 
-  /** Every attempt of the operation was definitely refused, or none was made. */
-  get certainlyNotDone(): boolean {
+  /** Whether every attempt was definitely refused, or none was sent. */
+  get isDefinitelyNotApplied(): boolean {
     return this.refusedAttempts.size === this.sent
   }
 
-  /** Its time is over. `mayAsk`: whether the client reaches a node. */
-  late(mayAsk: (node: EndpointId) => boolean): OperationResult {
-    if (this.waitsFor !== null) return this.giveUp(null, this.waitsFor)
-    if (!this.certainlyNotDone || this.failCode() !== this.#manner.words.code) return this.giveUp(null, 'no answer in time')
-    const nothing = this.operation.f === 'get' ? '' : '; nothing was written'
-    return this.giveUp(null, `${this.whyLeaderless(mayAsk)}${nothing}`)
+  timeoutResult(canReach: (node: EndpointId) => boolean): OperationResult {
+    if (this.waitReason !== null) return this.giveUp(null, this.waitReason)
+    if (!this.isDefinitelyNotApplied || this.failCode() !== this.#profile.phrases.code) return this.giveUp(null, 'no answer in time')
+    const suffix = this.operation.f === 'get' ? '' : '; nothing was written'
+    return this.giveUp(null, `${this.whyLeaderless(canReach)}${suffix}`)
   }
 
-  /** That there is no leader is more than a client can know. */
-  private whyLeaderless(mayAsk: (node: EndpointId) => boolean): string {
+  /** Describes only what this client observed: it cannot know that there is no leader. */
+  private whyLeaderless(canReach: (node: EndpointId) => boolean): string {
     const { via } = this.operation
     if (this.target === null) return 'this client reaches no server'
-    if (this.named === null && via !== undefined) return `${via} ${this.#manner.words.knowsNone}`
-    if (this.named === null) return `none of the servers that this client reaches ${this.#manner.words.knowsOne}`
-    const leads = this.#manner.words.leads(this.named)
-    if (this.lastCode === 'no-lease') return `${leads}, but its lease is over`
-    // Nobody asked the one that leads, so nothing is known of it.
-    if (via !== undefined && via !== this.named) return `${via} cannot answer yet; ${leads}`
-    return mayAsk(this.named) ? `${leads}, but does not answer` : `${leads}, but this client does not reach it`
+    if (this.leaderHint === null && via !== undefined) return `${via} ${this.#profile.phrases.knowsNone}`
+    if (this.leaderHint === null) return `none of the servers that this client reaches ${this.#profile.phrases.knowsOne}`
+    const leaderText = this.#profile.phrases.leads(this.leaderHint)
+    if (this.lastCode === 'no-lease') return `${leaderText}, but its lease is over`
+    // The leader was never contacted, so do not claim that it is unresponsive.
+    if (via !== undefined && via !== this.leaderHint) return `${via} cannot answer yet; ${leaderText}`
+    return canReach(this.leaderHint) ? `${leaderText}, but does not answer` : `${leaderText}, but this client does not reach it`
   }
 
-  /** What it means to stop trying now. */
+  /** Returns `fail` if the operation certainly had no effect, and `info` (indeterminate) otherwise. */
   giveUp(code: string | null, why: string): OperationResult {
     const { id } = this.operation
-    if (!this.certainlyNotDone)
+    if (!this.isDefinitelyNotApplied)
       return { id, outcome: 'info', code: code ?? 'timeout', why: `${why}; it may still happen`, attempts: this.sent }
     return { id, outcome: 'fail', code: code ?? this.failCode(), why, attempts: this.sent }
   }
 
   private failCode(): string {
-    const { code } = this.#manner.words
+    const { code } = this.#profile.phrases
     if (this.lastCode === null) return this.target === null ? code : 'timeout'
     if (this.lastCode === 'other-life') return 'timeout'
     return ['stepped-down', 'no-leader', 'no-lease'].includes(this.lastCode) ? code : this.lastCode
   }
 
   /**
-   * Of a write without a number: how many copies may have been carried out. What a later one was refused, such as a cas that finds its own new value,
-   * says nothing of those before it.
+   * For a write without a serial number, records how many copies may have been applied. A failure of a later copy, such as a cas that finds
+   * its own new value, says nothing about earlier copies.
    */
   withCopies(result: OperationResult): OperationResult {
     const copies = this.sent - this.refusedAttempts.size
     if (this.rpc === 'at-most-once' || copies === 0) return result
     const facts = { ...result.facts, copies }
     if (result.outcome !== 'fail' || copies === 1) return { ...result, facts }
-    const { was: _, ...told } = result
-    return { ...told, outcome: 'info', why: `${told.why}; but an earlier copy of this request may have been carried out`, facts }
+    const { was: _, ...rest } = result
+    return { ...rest, outcome: 'info', why: `${rest.why}; but an earlier copy of this request may have been carried out`, facts }
   }
 
-  answered(reply: Reply, node: EndpointId): OperationResult {
+  resultOf(reply: Reply, node: EndpointId): OperationResult {
     const base = { id: this.operation.id, node, attempts: this.sent, ...(reply.facts === undefined ? {} : { facts: reply.facts }) }
     switch (reply.status) {
       case 'ok':
         return { ...base, outcome: 'ok', ...(this.operation.f === 'get' || reply.value !== null ? { value: reply.value } : {}) }
       case 'conflict':
-        return { ...base, outcome: 'fail', code: 'conflict', why: conflictWords(this.operation, reply.value), was: reply.value }
+        return { ...base, outcome: 'fail', code: 'conflict', why: describeConflict(this.operation, reply.value), was: reply.value }
       case 'not-a-number':
         return { ...base, outcome: 'fail', code: 'not-a-number', why: 'the value there, or the operand, is not a decimal' }
       case 'too-large':
         return { ...base, outcome: 'fail', code: 'too-large', why: 'the result would be too large' }
       case 'expired':
-        // Even after a single attempt: the network may have doubled it, and the first copy may have run before the session went.
+        // Indeterminate even after one attempt: the network may have duplicated it, and the first copy may have run before the session
+        // expired.
         return { ...base, outcome: 'info', code: 'expired', why: 'the session is gone, and with it the memory of what was applied' }
       default:
         return { ...base, outcome: 'fail', code: reply.status, why: reply.why ?? reply.status }
@@ -189,8 +189,8 @@ export class Job {
   }
 }
 
-/** A letter with an accent can be stored as one sign or as two. The store compares signs, and people cannot see the difference. */
-function conflictWords({ value }: Operation, was: string | null): string {
+/** Points out values that differ only in Unicode normalization: the store compares code points, but users cannot see the difference. */
+function describeConflict({ value }: Operation, was: string | null): string {
   const expected: unknown = Array.isArray(value) ? value[0] : null
   const looksSame = typeof expected === 'string' && expected.normalize() === was?.normalize()
   return `the value was ${was ?? 'none'}${looksSame ? '; it looks the same, but its accents are stored in another way' : ''}`

@@ -1,210 +1,215 @@
 /**
- * The client role: one operation at a time, each write numbered within a session, so that it may be retried until an answer
- * comes and still counts once (dissertation §6.3). Reads need no session.
+ * The client of leader-based modes. It runs one operation at a time and numbers each write within a session, so that a retried write is
+ * applied once (Raft dissertation §6.3). Reads need no session.
  */
 import { assert } from '../../machine/assert.ts'
 import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import type { Random } from '../../machine/random.ts'
 import { DisklessMachine } from '../diskless.ts'
-import { tooLarge } from '../limits.ts'
-import type { ClientRoleOptions } from '../mode.ts'
-import { NO_NUMBER, type Rpc, readRpc, rpcSetting } from '../rpc.ts'
-import { Job } from './client-job.ts'
-import type { Manner } from './manner.ts'
-import { type ClientMessage, type NodeReply, parseReply } from './messages.ts'
-import { Patience } from './patience.ts'
-import { Route } from './route.ts'
-import { readFence } from './stores/fence.ts'
-import { isOperand, storeOf, wantedBy } from './stores/operations.ts'
+import { isTooLarge } from '../limits.ts'
+import type { ClientMachineOptions } from '../mode.ts'
+import { NO_SERIAL, type RpcSemantics, readRpcSemantics, rpcSetting } from '../rpc.ts'
+import { PendingOperation } from './client-job.ts'
+import type { ClientProfile } from './manner.ts'
+import { type ClientMessage, type NodeReply, parseNodeReply } from './messages.ts'
+import { LatencyEstimator } from './patience.ts'
+import { LeaderRouter } from './route.ts'
+import { parseFence } from './stores/fence.ts'
+import { describeOperand, isOperand, storeOf } from './stores/operations.ts'
 
-const MOST_QUEUED = 1_024
-/** The pause after a refusal, before it grows. */
-const FIRST_PAUSE_US = 20_000
-/** How often the leader is asked how far a change of the members is. */
-const CHANGE_PAUSE_US = 50_000
-/** Nothing is tried again within this of the deadline once all that was tried was refused. */
-const LAST_ATTEMPT_US = 100_000
+const MAX_QUEUED = 1_024
+const INITIAL_BACKOFF_US = 20_000
+/** Interval at which the leader is polled for the progress of a membership change. */
+const CHANGE_POLL_US = 50_000
+/** If all attempts were refused, no retry is sent this close to the deadline. */
+const RETRY_CUTOFF_US = 100_000
 
-export class LedClient extends DisklessMachine {
-  private readonly manner: Manner
-  private rpc: Rpc
+export class LeaderClient extends DisklessMachine {
+  private readonly profile: ClientProfile
+  private rpc: RpcSemantics
   private readonly random: Random
-  protected readonly route: Route
-  private readonly patience = new Patience()
+  protected readonly router: LeaderRouter
+  private readonly latency = new LatencyEstimator()
   private readonly queue: Operation[] = []
-  private job: Job | null = null
-  /** The newest life heard of each node: a write names the one it is meant for. */
-  private readonly lives = new Map<EndpointId, number>()
+  private pending: PendingOperation | null = null
+  /** The latest known incarnation of each node. A write names the incarnation that it is addressed to. */
+  private readonly incarnations = new Map<EndpointId, number>()
   private session: { readonly id: number; serial: number } | null = null
   private attempts = 0
   private requests = 0
-  /** Part of every request's name: answers to a former life of this client must not be taken for ours. */
-  private token = ''
+  /** Prefix of every request id, so that replies to an earlier incarnation of this client are ignored. */
+  private requestPrefix = ''
 
-  constructor({ nodes, random, settings }: ClientRoleOptions, manner: Manner) {
+  constructor({ nodes, random, settings }: ClientMachineOptions, profile: ClientProfile) {
     super()
     assert(nodes.length > 0, 'a client needs a node')
-    this.manner = manner
-    this.rpc = readRpc(settings)
+    this.profile = profile
+    this.rpc = readRpcSemantics(settings)
     this.random = random
-    this.route = new Route(nodes, random)
+    this.router = new LeaderRouter(nodes, random)
   }
 
   protected override get deadlineUs(): number {
-    return this.job === null ? Number.POSITIVE_INFINITY : Math.min(this.job.retryUs, this.job.deadlineUs)
+    return this.pending === null ? Number.POSITIVE_INFINITY : Math.min(this.pending.retryUs, this.pending.deadlineUs)
   }
 
   inspect(query: InspectQuery): unknown {
     if (query.what !== 'status') return null
-    return { queued: this.queue.length, busy: this.job !== null, session: this.session?.id ?? null, serial: this.session?.serial ?? null }
+    return {
+      queued: this.queue.length,
+      busy: this.pending !== null,
+      session: this.session?.id ?? null,
+      serial: this.session?.serial ?? null,
+    }
   }
 
-  protected override start(life: number): void {
-    this.token = `${life}.${this.random.between(0, 0xffffff).toString(36)}`
+  protected override start(incarnation: number): void {
+    this.requestPrefix = `${incarnation}.${this.random.between(0, 0xffffff).toString(36)}`
   }
 
   protected override control(control: Control): void {
     if (control.type === 'reach') {
-      this.route.limit(control.nodes)
-      // What was asked on the other side may stay unanswered: ask on this side now.
-      const { job } = this
-      if (job !== null && job.operation.via === undefined && job.target !== null && !this.route.mayAsk(job.target)) job.retryUs = this.nowUs
+      this.router.setReachable(control.nodes)
+      // The current target has become unreachable and may never reply: retry at a reachable node now.
+      const { pending } = this
+      if (pending !== null && pending.operation.via === undefined && pending.target !== null && !this.router.canReach(pending.target))
+        pending.retryUs = this.nowUs
     }
-    if (control.type === 'nodes') this.route.meet(control.nodes)
+    if (control.type === 'nodes') this.router.addNodes(control.nodes)
     if (control.type === 'invoke') this.invoke(control.operation)
     if (control.type !== 'set') return
-    if (control.name === rpcSetting.name) this.rpc = readRpc({ rpc: control.value })
-    this.set(control.name, control.value)
+    if (control.name === rpcSetting.name) this.rpc = readRpcSemantics({ rpc: control.value })
+    this.onSettingChanged(control.name, control.value)
   }
 
-  /** A live setting changed. */
-  protected set(_name: string, _value: string): void {}
+  /** Hook for subclasses, called when a live setting changes. */
+  protected onSettingChanged(_name: string, _value: string): void {}
 
   private invoke(operation: Operation): void {
     const { id } = operation
-    const refuse = (code: string, why: string): void => this.result({ id, outcome: 'fail', code, why, attempts: 0 })
-    if (tooLarge(operation.key, operation.value)) {
+    const refuse = (code: string, why: string): void => this.emitResult({ id, outcome: 'fail', code, why, attempts: 0 })
+    if (isTooLarge(operation.key, operation.value)) {
       refuse('too-large', 'keys take 256 bytes and values 64 kB')
       return
     }
     const { f, key, value, options = {} } = operation
-    const isChange = this.manner.changes.includes(f)
+    const isChange = this.profile.membershipOperations.includes(f)
     if (f !== 'get' && !isChange && storeOf(f) === null) {
-      refuse('unsupported', `${this.manner.mode} has no operation ${f}`)
+      refuse('unsupported', `${this.profile.mode} has no operation ${f}`)
       return
     }
     if (isChange ? !isNode(key) || value !== null : f !== 'get' && !isOperand(f, value)) {
-      refuse('malformed', isChange ? `${f} takes a node, such as n6` : wantedBy(f))
+      refuse('malformed', isChange ? `${f} takes a node, such as n6` : describeOperand(f))
       return
     }
-    if (options.fence !== undefined && readFence(options.fence) === null) {
+    if (options.fence !== undefined && parseFence(options.fence) === null) {
       refuse('malformed', `a fence is a lock and a token of it, like printer:33, not ${options.fence}`)
       return
     }
-    if (this.queue.length >= MOST_QUEUED) {
+    if (this.queue.length >= MAX_QUEUED) {
       refuse('overloaded', 'too many operations wait for this client')
       return
     }
     this.queue.push(operation)
   }
 
-  /** Begins, retries and ends operations until there is something to wait for. Each turn sends, or ends an operation. */
+  /** Starts, retries and completes operations until it has to wait. Each iteration sends an attempt or completes an operation. */
   protected override work(): void {
     for (;;) {
-      if (this.job === null) {
+      if (this.pending === null) {
         const next = this.queue.shift()
         if (next === undefined) return
-        this.job = this.begin(next)
+        this.pending = this.begin(next)
       }
-      const { job } = this
-      if (this.nowUs >= job.deadlineUs) this.end(job.late((node) => this.route.mayAsk(node)))
-      else if (this.nowUs >= job.retryUs) {
-        this.attempt(job)
+      const { pending } = this
+      if (this.nowUs >= pending.deadlineUs) this.complete(pending.timeoutResult((node) => this.router.canReach(node)))
+      else if (this.nowUs >= pending.retryUs) {
+        this.sendAttempt(pending)
         return
       } else return
     }
   }
 
-  private begin(operation: Operation): Job {
+  private begin(operation: Operation): PendingOperation {
     const isWrite = storeOf(operation.f) !== null
     const phase = isWrite && this.session === null ? 'open' : 'run'
     const rpc = isWrite ? this.rpc : 'at-most-once'
-    const job = new Job(operation, { phase, request: this.nextRequest(), nowUs: this.nowUs, manner: this.manner, rpc })
-    if (isWrite && this.session !== null) job.serial = this.nextSerial(job)
-    return job
+    const pending = new PendingOperation(operation, { phase, request: this.nextRequestId(), nowUs: this.nowUs, profile: this.profile, rpc })
+    if (isWrite && this.session !== null) pending.serial = this.nextSerial(pending)
+    return pending
   }
 
-  private nextSerial({ rpc }: Job): number {
+  private nextSerial({ rpc }: PendingOperation): number {
     assert(this.session !== null, 'only a session has numbers')
-    return rpc === 'at-most-once' ? ++this.session.serial : NO_NUMBER
+    return rpc === 'at-most-once' ? ++this.session.serial : NO_SERIAL
   }
 
-  private attempt(job: Job): void {
-    if (job.waiting && job.target !== null) {
-      job.silences++
-      this.route.silent(job.target)
+  private sendAttempt(pending: PendingOperation): void {
+    if (pending.waiting && pending.target !== null) {
+      pending.timeouts++
+      this.router.recordTimeout(pending.target)
     }
-    if (job.rpc === 'maybe' && !job.certainlyNotDone) {
-      job.retryUs = job.deadlineUs
+    if (pending.rpc === 'maybe' && !pending.isDefinitelyNotApplied) {
+      pending.retryUs = pending.deadlineUs
       return
     }
-    // So far it certainly did not happen; an attempt whose answer may come too late would only make that unknown.
-    if (job.refusals > 0 && job.certainlyNotDone && job.deadlineUs - this.nowUs < LAST_ATTEMPT_US) {
-      job.retryUs = job.deadlineUs
+    // The outcome so far is a definite failure. An attempt whose reply may miss the deadline would make it indeterminate.
+    if (pending.refusals > 0 && pending.isDefinitelyNotApplied && pending.deadlineUs - this.nowUs < RETRY_CUTOFF_US) {
+      pending.retryUs = pending.deadlineUs
       return
     }
-    const target = this.targetOf(job)
+    const target = this.targetOf(pending)
     if (target === null) {
-      job.waiting = false
-      job.retryUs = this.nowUs + this.pauseUs(job)
+      pending.waiting = false
+      pending.retryUs = this.nowUs + this.backoffUs(pending)
       return
     }
     this.attempts++
-    job.sentAttempt(this.attempts, target, this.nowUs + this.patienceUs(job))
-    this.patience.asked(this.attempts, this.nowUs)
-    this.output.send.push({ to: target, message: this.messageOf(job) })
+    pending.recordAttempt(this.attempts, target, this.nowUs + this.attemptTimeoutUs(pending))
+    this.latency.recordSent(this.attempts, this.nowUs)
+    this.output.send.push({ to: target, message: this.messageOf(pending) })
   }
 
-  /** Null: no node is in reach. */
-  protected targetOf(job: Job): EndpointId | null {
-    return job.operation.via ?? this.route.choose()
+  /** Returns null if no node is reachable. */
+  protected targetOf(pending: PendingOperation): EndpointId | null {
+    return pending.operation.via ?? this.router.choose()
   }
 
-  /** What a read says beside its key. */
+  /** Hook for subclasses: additional fields of a read request. */
   protected readExtras(): Partial<Extract<ClientMessage, { type: 'read' }>> {
     return {}
   }
 
-  private messageOf(job: Job): ClientMessage {
-    const { request, attempt, serial } = job
-    const { f, key, value, options } = job.operation
-    if (job.phase === 'open') return { type: 'open', request, attempt }
+  private messageOf(pending: PendingOperation): ClientMessage {
+    const { request, attempt, serial } = pending
+    const { f, key, value, options } = pending.operation
+    if (pending.phase === 'open') return { type: 'open', request, attempt }
     if (f === 'get') return { type: 'read', request, attempt, key, ...this.readExtras() }
-    if (job.isChange) {
-      const standby = job.operation.options?.as === 'learner'
-      return { type: 'change', request, attempt, f, node: key, standby, ...job.seen }
+    if (pending.isChange) {
+      const standby = pending.operation.options?.as === 'learner'
+      return { type: 'change', request, attempt, f, node: key, standby, ...pending.seen }
     }
     assert(this.session !== null, 'a write needs a session')
-    const life = this.lives.get(job.target ?? '') ?? 0
+    const incarnation = this.incarnations.get(pending.target ?? '') ?? 0
     const fence = options?.fence === undefined ? {} : { fence: options.fence }
     const op = options?.op === undefined ? {} : { op: options.op }
-    return { type: 'write', request, attempt, life, session: this.session.id, serial, f, key, value, ...fence, ...op }
+    return { type: 'write', request, attempt, life: incarnation, session: this.session.id, serial, f, key, value, ...fence, ...op }
   }
 
-  /** How long to wait for an answer: about half the shortest gap, longer when network or cluster prove slow. */
-  private patienceUs(job: Job): number {
-    const [least, most] = this.manner.gapUs
-    const half = least / (this.route.doubtful ? 4 : 2)
-    const waitUs = Math.min(half * 1.5 ** Math.min(job.silences, 8), most)
-    return this.jitter(Math.max(waitUs, this.patience.leastUs))
+  /** The reply timeout: about half the shortest failover time, and longer after timeouts or when measured latency is high. */
+  private attemptTimeoutUs(pending: PendingOperation): number {
+    const [minGapUs, maxGapUs] = this.profile.failoverUs
+    const baseUs = minGapUs / (this.router.suspectsLeader ? 4 : 2)
+    const waitUs = Math.min(baseUs * 1.5 ** Math.min(pending.timeouts, 8), maxGapUs)
+    return this.jitter(Math.max(waitUs, this.latency.minTimeoutUs))
   }
 
-  /** Longer after a refusal that took long: whoever refuses is busy enough. */
-  private pauseUs(job: Job, tookUs = 0): number {
-    const [least, most] = this.manner.gapUs
-    const waitUs = Math.min(FIRST_PAUSE_US * 1.5 ** Math.min(job.refusals, 8), least / 4)
-    return this.jitter(Math.max(waitUs, Math.min(2 * tookUs, most)))
+  /** Exponential backoff after a refusal. A slow refusal suggests a busy node and lengthens the wait. */
+  private backoffUs(pending: PendingOperation, tookUs = 0): number {
+    const [minGapUs, maxGapUs] = this.profile.failoverUs
+    const waitUs = Math.min(INITIAL_BACKOFF_US * 1.5 ** Math.min(pending.refusals, 8), minGapUs / 4)
+    return this.jitter(Math.max(waitUs, Math.min(2 * tookUs, maxGapUs)))
   }
 
   private jitter(us: number): number {
@@ -212,97 +217,98 @@ export class LedClient extends DisklessMachine {
   }
 
   protected override receive(from: EndpointId, raw: unknown): void {
-    const message = parseReply(raw)
-    const { job } = this
+    const message = parseNodeReply(raw)
+    const { pending } = this
     if (message === null) return
-    if (message.type === 'reply' || message.type === 'refusal') this.lives.set(from, Math.max(message.life, this.lives.get(from) ?? 0))
-    if (job === null) return
-    if (message.type === 'reply' && message.request === job.request) {
-      this.answered(job, from, message)
+    if (message.type === 'reply' || message.type === 'refusal')
+      this.incarnations.set(from, Math.max(message.life, this.incarnations.get(from) ?? 0))
+    if (pending === null) return
+    if (message.type === 'reply' && message.request === pending.request) {
+      this.handleReply(pending, from, message)
       return
     }
-    if (message.type === 'refusal' && message.request === job.request) this.refused(job, from, message)
-    if (message.type === 'change-reply' && message.request === job.request) this.changed(job, from, message)
+    if (message.type === 'refusal' && message.request === pending.request) this.handleRefusal(pending, from, message)
+    if (message.type === 'change-reply' && message.request === pending.request) this.handleChangeReply(pending, from, message)
   }
 
-  /** An answer came, whatever to. */
-  protected learn(_reply: Extract<NodeReply, { type: 'reply' }>): void {}
+  /** Hook for subclasses, called for each reply to the current request. */
+  protected onReply(_reply: Extract<NodeReply, { type: 'reply' }>): void {}
 
-  private answered(job: Job, from: EndpointId, reply: Extract<NodeReply, { type: 'reply' }>): void {
-    this.learn(reply)
-    if (reply.leader === from) this.route.answered(from, reply.term)
-    // A change of members takes as long as it takes.
-    if (!job.isChange) this.patience.answered(reply.heard, this.nowUs, 2 * this.manner.gapUs[1])
-    if (job.phase === 'open') {
+  private handleReply(pending: PendingOperation, from: EndpointId, reply: Extract<NodeReply, { type: 'reply' }>): void {
+    this.onReply(reply)
+    if (reply.leader === from) this.router.confirmLeader(from, reply.term)
+    // The duration of a membership change is not a latency sample.
+    if (!pending.isChange) this.latency.recordReply(reply.heard, this.nowUs, 2 * this.profile.failoverUs[1])
+    if (pending.phase === 'open') {
       this.session = { id: reply.session, serial: 0 }
-      job.enterRun(this.nextRequest(), this.nextSerial(job), this.nowUs)
+      pending.startRunPhase(this.nextRequestId(), this.nextSerial(pending), this.nowUs)
       return
     }
-    this.end(job.answered(reply, from))
+    this.complete(pending.resultOf(reply, from))
   }
 
-  private changed(job: Job, from: EndpointId, reply: Extract<NodeReply, { type: 'change-reply' }>): void {
-    // A late answer to an earlier question would set back what this one has learned.
-    if (reply.attempt !== job.attempt) return
-    // Who sees to a change need not be a node that takes writes.
-    if (isNode(from)) this.route.answered(from, reply.term)
-    const result = job.changed(reply, from)
-    if (result !== null) this.end(result)
-    else job.retryUs = this.nowUs + (reply.state === 'ask-again' ? 0 : CHANGE_PAUSE_US)
+  private handleChangeReply(pending: PendingOperation, from: EndpointId, reply: Extract<NodeReply, { type: 'change-reply' }>): void {
+    // Ignore a delayed reply to an earlier attempt: it would roll back the known term and configuration index.
+    if (reply.attempt !== pending.attempt) return
+    // A controller may handle membership changes, but it must not become the target for writes.
+    if (isNode(from)) this.router.confirmLeader(from, reply.term)
+    const result = pending.handleChangeReply(reply, from)
+    if (result !== null) this.complete(result)
+    else pending.retryUs = this.nowUs + (reply.state === 'ask-again' ? 0 : CHANGE_POLL_US)
   }
 
-  private refused(job: Job, from: EndpointId, refusal: Extract<NodeReply, { type: 'refusal' }>): void {
-    const tookUs = this.patience.tookUs(refusal.attempt, this.nowUs)
-    const newest = job.refusedBy(refusal)
-    if (refusal.nodes !== undefined) this.route.learn(refusal.nodes)
-    const { via, f } = job.operation
+  private handleRefusal(pending: PendingOperation, from: EndpointId, refusal: Extract<NodeReply, { type: 'refusal' }>): void {
+    const tookUs = this.latency.elapsedUs(refusal.attempt, this.nowUs)
+    const isLatest = pending.handleRefusal(refusal)
+    if (refusal.nodes !== undefined) this.router.setMembers(refusal.nodes)
+    const { via, f } = pending.operation
     if (refusal.code === 'too-large') {
-      this.end(job.giveUp('too-large', 'keys take 256 bytes and values 64 kB'))
+      this.complete(pending.giveUp('too-large', 'keys take 256 bytes and values 64 kB'))
       return
     }
-    const elsewhere = refusal.leader !== from ? refusal.leader : null
-    // A read waits: this node may lead before its time is over.
-    if (via !== undefined && f !== 'get' && refusal.code === 'no-leader' && elsewhere !== null) {
-      this.end(job.giveUp('no-leader', this.manner.words.otherLeads(via, elsewhere)))
+    const otherLeader = refusal.leader !== from ? refusal.leader : null
+    // Only writes fail at once. A read keeps retrying, since this node may become leader before the deadline.
+    if (via !== undefined && f !== 'get' && refusal.code === 'no-leader' && otherLeader !== null) {
+      this.complete(pending.giveUp('no-leader', this.profile.phrases.otherLeads(via, otherLeader)))
       return
     }
     if (refusal.code === 'other-life') {
-      // It leads, and would have run the attempt had it been meant for this life of it: now that is known.
-      if (refusal.leader === from) this.route.answered(from, refusal.term)
-      if (newest) job.retryUs = this.nowUs
+      // The attempt named the wrong incarnation. The refusal carries the current one, so retry at once.
+      if (refusal.leader === from) this.router.confirmLeader(from, refusal.term)
+      if (isLatest) pending.retryUs = this.nowUs
       return
     }
-    const isItself = refusal.code === 'overloaded' || refusal.code === 'handing-over' || refusal.code === 'no-lease'
-    const better = !isItself && this.hears(from, refusal)
-    if (newest) job.retryUs = this.nowUs + (better && via === undefined ? 0 : this.pauseUs(job, tookUs))
-    // It was refused before, and is told now who leads: whatever it waits for comes from somebody else.
-    else if (better && via === undefined && refusal.leader !== job.target) job.retryUs = this.nowUs
+    const isFromLeader = refusal.code === 'overloaded' || refusal.code === 'handing-over' || refusal.code === 'no-lease'
+    const hasNewHint = !isFromLeader && this.applyLeaderHint(from, refusal)
+    if (isLatest) pending.retryUs = this.nowUs + (hasNewHint && via === undefined ? 0 : this.backoffUs(pending, tookUs))
+    // A refusal of an earlier attempt names a leader other than the current target: retry there at once.
+    else if (hasNewHint && via === undefined && refusal.leader !== pending.target) pending.retryUs = this.nowUs
   }
 
-  /** True if there is a new node to ask at once. */
-  private hears(from: EndpointId, { leader, term }: Extract<NodeReply, { type: 'refusal' }>): boolean {
-    if (leader !== from) return this.route.hinted(from, leader, term)
-    this.route.answered(from, term)
+  /** Returns true if the refusal names a node to try immediately. */
+  private applyLeaderHint(from: EndpointId, { leader, term }: Extract<NodeReply, { type: 'refusal' }>): boolean {
+    if (leader !== from) return this.router.applyHint(from, leader, term)
+    this.router.confirmLeader(from, term)
     return true
   }
 
-  private end(result: OperationResult): void {
-    const { job } = this
-    // An outcome that is unknown may still come true. A later serial of the same session would then let nobody see which came
-    // first, so the session is left behind. Without serials there is nothing to confuse.
-    const isLeft = job?.rpc === 'at-most-once' || result.code === 'expired'
-    if (result.outcome === 'info' && isLeft && storeOf(job?.operation.f ?? '') !== null) this.session = null
-    this.job = null
-    this.result(job?.withCopies(result) ?? result)
+  private complete(result: OperationResult): void {
+    const { pending } = this
+    // An indeterminate write may still be applied, and a later serial of the same session would hide which came first, so drop the session.
+    // Writes without serials do not have this problem.
+    const mustDropSession = pending?.rpc === 'at-most-once' || result.code === 'expired'
+    if (result.outcome === 'info' && mustDropSession && storeOf(pending?.operation.f ?? '') !== null) this.session = null
+    this.pending = null
+    this.emitResult(pending?.withCopies(result) ?? result)
   }
 
-  private result(result: OperationResult): void {
+  private emitResult(result: OperationResult): void {
     this.output.results.push(result)
   }
 
-  private nextRequest(): string {
+  private nextRequestId(): string {
     this.requests++
-    this.patience.begin()
-    return `${this.token}.${this.requests}`
+    this.latency.startRequest()
+    return `${this.requestPrefix}.${this.requests}`
   }
 }

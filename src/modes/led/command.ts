@@ -1,4 +1,4 @@
-/** What clients have written to a log, whatever replicates it; and how that stands in a record. */
+/** The client commands in a replicated log, and their encoding in a log record. Shared by all leader-based modes. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { OperationValue } from '../limits.ts'
 import { isCount } from './shapes.ts'
@@ -6,8 +6,8 @@ import { isOperand } from './stores/operations.ts'
 
 export type ClientCommand =
   /**
-   * Opens a session; its id is this entry's index (dissertation §6.3). `request`: which question of the client it answers; logs of earlier
-   * versions do not say.
+   * Opens a session whose id is this entry's index (Raft dissertation §6.3). `request` is the client's request id; it is absent in logs
+   * written by earlier versions.
    */
   | { readonly kind: 'open'; readonly client: EndpointId; readonly request?: string }
   | {
@@ -18,28 +18,28 @@ export type ClientCommand =
       readonly f: string
       readonly key: string
       readonly value: OperationValue
-      /** When it was appended, in the log's time: for operations that measure leases. */
+      /** Log time at which the entry was appended. Set only for operations that involve leases. */
       readonly atMs?: number
-      /** `printer:33`: only if this is the newest token of that lock. */
+      /** A fencing token such as `printer:33`. The write applies only if this is the lock's newest token. */
       readonly fence?: string
-      /** The client's own name for it, where the store is cut into parts that move: `c1.x7.12`. */
+      /** The client's operation id, such as `c1.x7.12`, for deduplication across shard moves. */
       readonly op?: string
     }
 
-/** Behind the kind. */
-export function fieldsOf(command: ClientCommand): unknown[] {
+/** Returns the record fields that follow the command kind. */
+export function encodeCommandFields(command: ClientCommand): unknown[] {
   if (command.kind === 'open') return command.request === undefined ? [command.client] : [command.client, command.request]
-  return [command.client, command.session, command.serial, command.f, command.key, command.value, ...extrasOf(command)]
+  return [command.client, command.session, command.serial, command.f, command.key, command.value, ...optionalFieldsOf(command)]
 }
 
-/** Most writes have none, and their records are as they always were. */
-function extrasOf({ atMs, fence, op }: Extract<ClientCommand, { kind: 'write' }>): unknown[] {
+/** Optional fields are omitted when unset, so that plain writes keep the original record format. */
+function optionalFieldsOf({ atMs, fence, op }: Extract<ClientCommand, { kind: 'write' }>): unknown[] {
   if (op !== undefined) return [atMs ?? null, fence ?? null, op]
   return atMs === undefined && fence === undefined ? [] : [atMs ?? null, fence ?? null]
 }
 
-/** Null for what is none. */
-export function readCommand(kind: unknown, fields: readonly unknown[]): ClientCommand | null {
+/** Returns null if the fields are not a valid command. */
+export function decodeClientCommand(kind: unknown, fields: readonly unknown[]): ClientCommand | null {
   const [client, session, serial, f, key, value, atMs = null, fence = null, op = null] = fields
   if (typeof client !== 'string') return null
   if (kind === 'open') return { kind, client, ...(typeof session === 'string' ? { request: session } : {}) }

@@ -1,22 +1,22 @@
-/** A hash over bytes and, through what it goes on from, over all before them: logs and snapshots that end with the same one are the same. */
+/** A chained hash: each digest covers its bytes and everything before them, so equal digests mean equal logs or snapshots. */
 
 /** Two 32-bit lanes. */
 export type Digest = readonly [number, number]
 
 export const EMPTY_DIGEST: Digest = [0x811c9dc5, 0x050c5d1f]
 
-/** An entry of a log, and through its digest all before it. */
-export interface Place {
+/** Identifies a log entry and, through its digest, all entries before it. */
+export interface LogPoint {
   readonly index: number
   readonly term: number
   readonly digest: Digest
 }
 
-/** Before the first entry. */
-export const NOWHERE: Place = { index: 0, term: 0, digest: EMPTY_DIGEST }
+/** The point before the first log entry. */
+export const LOG_START: LogPoint = { index: 0, term: 0, digest: EMPTY_DIGEST }
 
 /** FNV-1a in two lanes with different primes. */
-export function chain([a, b]: Digest, bytes: Uint8Array): Digest {
+export function extendDigest([a, b]: Digest, bytes: Uint8Array): Digest {
   let x = a
   let y = b
   for (let i = 0; i < bytes.length; i++) {
@@ -27,24 +27,24 @@ export function chain([a, b]: Digest, bytes: Uint8Array): Digest {
   return [x, y]
 }
 
-/** Sixteen hexadecimal digits. */
-export function showDigest([a, b]: Digest): string {
-  return showLane(a) + showLane(b)
+/** Formats a digest as 16 hexadecimal digits. */
+export function formatDigest([a, b]: Digest): string {
+  return formatLane(a) + formatLane(b)
 }
 
 export function isDigest(text: unknown): text is string {
   return typeof text === 'string' && /^[0-9a-f]{16}$/.test(text)
 }
 
-/** What `showDigest` wrote. */
-export function readDigest(text: string): Digest {
+/** The inverse of `formatDigest`. */
+export function parseDigest(text: string): Digest {
   return [Number.parseInt(text.slice(0, 8), 16) | 0, Number.parseInt(text.slice(8), 16) | 0]
 }
 
-/** The two hexadecimal digits of each byte: `toString(16)` of a whole lane is slow, and a status shows five lanes. */
-const DIGITS: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
+/** Lookup table of hex digits per byte: `toString(16)` on a whole lane is slow, and each status formats five lanes. */
+const HEX_BYTES: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
-/** Eight hexadecimal digits. */
-export function showLane(lane: number): string {
-  return `${DIGITS[lane >>> 24]}${DIGITS[(lane >>> 16) & 255]}${DIGITS[(lane >>> 8) & 255]}${DIGITS[lane & 255]}`
+/** Formats a 32-bit lane as 8 hexadecimal digits. */
+export function formatLane(lane: number): string {
+  return `${HEX_BYTES[lane >>> 24]}${HEX_BYTES[(lane >>> 16) & 255]}${HEX_BYTES[(lane >>> 8) & 255]}${HEX_BYTES[lane & 255]}`
 }

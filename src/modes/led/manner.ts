@@ -1,26 +1,26 @@
-/** How a client deals with the nodes of one mode, where it differs between modes. */
+/** The mode-specific parameters of the leader-based client. */
 import type { EndpointId } from '../../machine/contract.ts'
 
-export interface Manner {
-  /** `raft` */
+export interface ClientProfile {
+  /** The mode's name, such as `raft`. */
   readonly mode: string
-  /** The least and the most time for which nobody may decide after the one that did is gone. Microseconds. */
-  readonly gapUs: readonly [number, number]
-  /** Operations that change the cluster and no data. */
-  readonly changes: readonly string[]
-  readonly words: LeadPhrases
+  /** Minimum and maximum time without a leader after the leader fails, in microseconds. */
+  readonly failoverUs: readonly [number, number]
+  /** Operations that change the cluster rather than data. */
+  readonly membershipOperations: readonly string[]
+  readonly phrases: LeaderPhrases
 }
 
-/** What is said of the node that decides. */
-export interface LeadPhrases {
-  /** The code of a failure because nobody decides: `no-leader`. */
+/** The mode's wording for its leader in error messages. */
+export interface LeaderPhrases {
+  /** The failure code when there is no leader, such as `no-leader`. */
   readonly code: string
-  /** `knows a leader`, after "none of the servers that this client reaches". */
+  /** Completes "none of the servers that this client reaches …", as in `knows a leader`. */
   readonly knowsOne: string
-  /** `knows no leader`, after the one server that was asked. */
+  /** Follows the name of the only server that was asked, as in `knows no leader`. */
   readonly knowsNone: string
-  /** `n1 leads` */
+  /** Returns a phrase such as `n1 leads`. */
   leads(node: EndpointId): string
-  /** `n2 does not lead; n1 does` */
-  otherLeads(node: EndpointId, lead: EndpointId): string
+  /** Returns a phrase such as `n2 does not lead; n1 does`. */
+  otherLeads(node: EndpointId, leader: EndpointId): string
 }

@@ -1,21 +1,33 @@
 /**
- * What clients and nodes say to each other where one node decides. One-way datagrams that repeat what they answer: any may be lost, delayed,
- * doubled or reordered, and none is paired with another.
+ * Messages between clients and nodes in leader-based modes. Each is a one-way datagram that may be lost, delayed, duplicated or reordered,
+ * so replies repeat the id of their request.
  */
-import type { EndpointId, Facts } from '../../machine/contract.ts'
+import type { EndpointId, ResultFacts } from '../../machine/contract.ts'
 import type { OperationValue } from '../limits.ts'
-import { flag, isCount, listOf, maybe, messageParser, name, node, oneOf, optional, type Shape, text } from './shapes.ts'
+import {
+  booleanField,
+  isCount,
+  listOf,
+  type MessageSchema,
+  messageParser,
+  nameField,
+  nodeIdField,
+  nullable,
+  oneOf,
+  optional,
+  textField,
+} from './shapes.ts'
 
 export type ClientMessage =
   | { readonly type: 'open'; readonly request: string; readonly attempt: number }
   | {
       readonly type: 'write'
       readonly request: string
-      /** Grows with every message of the session, over all its requests: copies of one datagram share it. */
+      /** Increases with every message of the session, across requests. Network duplicates share the number. */
       readonly attempt: number
       /**
-       * The life of the node that this attempt is meant for; 0 if the client does not know it yet. No other life may run it: one
-       * that came before may have, and a later one cannot know.
+       * The node incarnation that this attempt is addressed to; 0 if unknown. No other incarnation may run it, because a later one cannot
+       * know whether an earlier one did.
        */
       readonly life: number
       readonly session: number
@@ -23,44 +35,44 @@ export type ClientMessage =
       readonly f: string
       readonly key: string
       readonly value: OperationValue
-      /** The newest token of a lock, `printer:33`, without which it does not happen. */
+      /** A fencing token such as `printer:33`. The write applies only if this is the lock's newest token. */
       readonly fence?: string
-      /** The client's own name for what it does, where the store is cut into parts that move. */
+      /** The client's operation id, for deduplication across shard moves. */
       readonly op?: string
     }
-  /** `seen`: the position in the log up to which this client has seen what it wrote and read. An answer from before it would be old news. */
-  | { readonly type: 'read'; readonly request: string; readonly attempt: number; readonly key: string; readonly seen?: Seen }
-  /** What people ask of the cluster itself. It begins only while the term and the configuration are those that it names. */
+  /** `seen` is the newest log position that this client has written or read. A reply from an earlier position would be stale. */
+  | { readonly type: 'read'; readonly request: string; readonly attempt: number; readonly key: string; readonly seen?: SeenPosition }
+  /** A membership change. It starts only if `term` and `index` match the leader's term and configuration index. */
   | {
       readonly type: 'change'
       readonly request: string
       readonly attempt: number
       readonly f: string
       readonly node: EndpointId
-      /** join: it is to stay a learner. */
+      /** Whether a joining node should stay a learner. */
       readonly standby: boolean
       readonly term: number
       readonly index: number
     }
 
-export interface Seen {
+export interface SeenPosition {
   readonly term: number
   readonly index: number
 }
 
-/** `waiting`: ask again in a while. `ask-again`: at once, with the term and the index that came with this. `slow`: it may take for ever. */
+/** `waiting`: poll again later. `ask-again`: retry at once with the returned term and index. `slow`: the change may never finish. */
 export type ChangeState = 'done' | 'waiting' | 'ask-again' | 'refused' | 'slow'
-const STATES: readonly ChangeState[] = ['done', 'waiting', 'ask-again', 'refused', 'slow']
+const CHANGE_STATES: readonly ChangeState[] = ['done', 'waiting', 'ask-again', 'refused', 'slow']
 
-export interface ChangeAnswer {
+export interface ChangeProgress {
   readonly state: ChangeState
-  /** For people; empty when it is done. */
+  /** Explanation for the user; empty when the change is done. */
   readonly why: string
 }
 
-export const REFUSALS = [
+export const REFUSAL_CODES = [
   'no-leader',
-  /** It is the one that decides, and may not answer now. */
+  /** The node is the leader, but may not serve without a valid lease. */
   'no-lease',
   'overloaded',
   'too-large',
@@ -68,115 +80,115 @@ export const REFUSALS = [
   'other-life',
   'handing-over',
 ] as const
-export type RefusalCode = (typeof REFUSALS)[number]
+export type RefusalCode = (typeof REFUSAL_CODES)[number]
 
-/** What a node tells a client. The hint who leads carries its term, so that an older hint loses. */
+/** A node's response to a client. The leader hint carries its term, so that stale hints can be ignored. */
 export type NodeReply =
   | {
       readonly type: 'reply'
       readonly request: string
-      /** The first attempt that came to the node that answers: earlier ones were lost, and later ones waited with it. */
+      /** The first attempt that reached this node. Earlier attempts were lost, and later ones waited for the same result. */
       readonly heard: number
-      /** `ok`; `expired`: there is no such session; otherwise the store's word for why nothing was changed: `conflict held`. */
+      /** `ok`, `expired` (unknown session), or the state machine's failure code, such as `conflict` or `held`. */
       readonly status: string
-      /** get: the value; add, mul, append: the new value; cas conflict: what was there; open: null. */
+      /** The value read (get), the new value (add, mul, append), the current value (cas conflict), or null. */
       readonly value: string | null
-      /** The store's sentence on a refusal, where its word does not say all. */
+      /** Explanation of a failure, where the status code is not enough. */
       readonly why?: string
-      readonly facts?: Facts
-      /** For open: the session. */
+      readonly facts?: ResultFacts
+      /** The new session's id, in a reply to `open`. */
       readonly session: number
       readonly term: number
       readonly leader: EndpointId | null
-      /** Of the node that answers. */
+      /** The sender's incarnation. */
       readonly life: number
-      /** The log of the node that answers went so far, where reads may come from a copy that is behind. */
-      readonly at?: Seen
+      /** The sender's log position, in modes where a lagging replica may serve reads. */
+      readonly at?: SeenPosition
     }
   | {
       readonly type: 'refusal'
       readonly request: string
       readonly attempt: number
       readonly code: RefusalCode
-      /** True: this attempt will certainly never take effect. */
+      /** Whether this attempt is guaranteed never to take effect. */
       readonly definite: boolean
       readonly term: number
       readonly leader: EndpointId | null
       readonly life: number
-      /** Who belongs to the cluster, as far as this node knows: its clients may know only those of an earlier time. */
+      /** The cluster members as this node knows them, since the client's list may be out of date. */
       readonly nodes?: readonly EndpointId[]
     }
-  | (ChangeAnswer & {
+  | (ChangeProgress & {
       readonly type: 'change-reply'
       readonly request: string
       readonly attempt: number
       readonly term: number
       readonly index: number
-      /** With `refused`: no attempt of this request that named this term has begun the change, and none ever will. */
+      /** With `refused`: no attempt of this request that named this term has started the change, and none ever will. */
       readonly neverBegun?: boolean
     })
 
-const MOST_FACTS = 20
-const MOST_NODES = 1_000
-const facts = (value: unknown): boolean =>
+const MAX_FACTS = 20
+const MAX_NODES = 1_000
+const isFacts = (value: unknown): boolean =>
   typeof value === 'object' &&
   value !== null &&
-  Object.values(value).length <= MOST_FACTS &&
-  Object.values(value).every((fact) => text(fact) || Number.isFinite(fact))
-const operand = maybe((value) => text(value) || (Array.isArray(value) && value.length === 2 && value.every(maybe(text))))
-const seen = (value: unknown): boolean =>
+  Object.values(value).length <= MAX_FACTS &&
+  Object.values(value).every((fact) => textField(fact) || Number.isFinite(fact))
+const operand = nullable((value) => textField(value) || (Array.isArray(value) && value.length === 2 && value.every(nullable(textField))))
+const isSeenPosition = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && 'term' in value && 'index' in value && isCount(value.term) && isCount(value.index)
 
-export const CLIENT_SHAPES: Readonly<Record<(ClientMessage | NodeReply)['type'], Shape>> = {
-  open: { request: name, attempt: isCount },
+export const CLIENT_MESSAGE_SCHEMAS: Readonly<Record<(ClientMessage | NodeReply)['type'], MessageSchema>> = {
+  open: { request: nameField, attempt: isCount },
   write: {
-    request: name,
+    request: nameField,
     attempt: isCount,
     life: isCount,
     session: isCount,
     serial: isCount,
-    f: name,
-    key: text,
+    f: nameField,
+    key: textField,
     value: operand,
-    fence: optional(text),
-    op: optional(name),
+    fence: optional(textField),
+    op: optional(nameField),
   },
-  read: { request: name, attempt: isCount, key: text, seen: optional(seen) },
-  change: { request: name, attempt: isCount, f: name, node, standby: flag, term: isCount, index: isCount },
+  read: { request: nameField, attempt: isCount, key: textField, seen: optional(isSeenPosition) },
+  change: { request: nameField, attempt: isCount, f: nameField, node: nodeIdField, standby: booleanField, term: isCount, index: isCount },
   reply: {
-    request: name,
+    request: nameField,
     heard: isCount,
-    status: name,
-    value: maybe(text),
-    why: optional(text),
-    facts: optional(facts),
+    status: nameField,
+    value: nullable(textField),
+    why: optional(textField),
+    facts: optional(isFacts),
     session: isCount,
     term: isCount,
-    leader: maybe(name),
+    leader: nullable(nameField),
     life: isCount,
-    at: optional(seen),
+    at: optional(isSeenPosition),
   },
   refusal: {
-    request: name,
+    request: nameField,
     attempt: isCount,
-    code: oneOf(REFUSALS),
-    definite: flag,
+    code: oneOf(REFUSAL_CODES),
+    definite: booleanField,
     term: isCount,
-    leader: maybe(name),
+    leader: nullable(nameField),
     life: isCount,
-    nodes: optional(listOf(node, MOST_NODES)),
+    nodes: optional(listOf(nodeIdField, MAX_NODES)),
   },
   'change-reply': {
-    request: name,
+    request: nameField,
     attempt: isCount,
-    state: oneOf(STATES),
-    why: text,
+    state: oneOf(CHANGE_STATES),
+    why: textField,
     term: isCount,
     index: isCount,
-    neverBegun: optional(flag),
+    neverBegun: optional(booleanField),
   },
 }
 
-const { reply, refusal, 'change-reply': changed } = CLIENT_SHAPES
+const { reply, refusal, 'change-reply': changeReply } = CLIENT_MESSAGE_SCHEMAS
 
-export const parseReply = messageParser<NodeReply>({ reply, refusal, 'change-reply': changed })
+export const parseNodeReply = messageParser<NodeReply>({ reply, refusal, 'change-reply': changeReply })

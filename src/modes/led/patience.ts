@@ -1,37 +1,38 @@
 /**
- * How long answers usually take, as one client sees it. Clients that asked a slow cluster again and again would keep it slow, so each waits at
- * least for twice this.
+ * A client's moving average of reply latency. The retry timeout is at least twice the average, so that retries do not keep a slow cluster
+ * overloaded.
  */
 
-/** Of the newest answer: four slow ones in a row are believed, and one that waited for a cut to heal is soon forgotten. */
-const WEIGHT = 1 / 4
+/** Weight of the newest sample: about four slow replies raise the average, and one outlier after a partition decays quickly. */
+const SAMPLE_WEIGHT = 1 / 4
 
-export class Patience {
-  private usualUs = 0
-  /** When each attempt of the request at hand was sent. */
+export class LatencyEstimator {
+  private averageUs = 0
+  /** Send time of each attempt of the current request. */
   private readonly sentUs = new Map<number, number>()
 
-  get leastUs(): number {
-    return 2 * this.usualUs
+  get minTimeoutUs(): number {
+    return 2 * this.averageUs
   }
 
-  /** The next request: nobody owes it an answer yet. */
-  begin(): void {
+  startRequest(): void {
     this.sentUs.clear()
   }
 
-  asked(attempt: number, nowUs: number): void {
+  recordSent(attempt: number, nowUs: number): void {
     this.sentUs.set(attempt, nowUs)
   }
 
-  /** How long the answer to this attempt took. */
-  tookUs(attempt: number, nowUs: number): number {
+  elapsedUs(attempt: number, nowUs: number): number {
     return nowUs - (this.sentUs.get(attempt) ?? nowUs)
   }
 
-  /** `heard`: the attempt that the answer is to. That earlier ones were lost says nothing of the cluster. More than `mostUs` counts as that. */
-  answered(heard: number, nowUs: number, mostUs: number): void {
-    if (!this.sentUs.has(heard)) return
-    this.usualUs += WEIGHT * (Math.min(this.tookUs(heard, nowUs), mostUs) - this.usualUs)
+  /**
+   * Samples the latency of the answered attempt only, since lost attempts say nothing about the cluster. Samples are capped at
+   * `maxSampleUs`.
+   */
+  recordReply(attempt: number, nowUs: number, maxSampleUs: number): void {
+    if (!this.sentUs.has(attempt)) return
+    this.averageUs += SAMPLE_WEIGHT * (Math.min(this.elapsedUs(attempt, nowUs), maxSampleUs) - this.averageUs)
   }
 }

@@ -1,41 +1,41 @@
-/** What the fields of a message may be: what comes from outside is never trusted. */
+/** Validators for the fields of incoming messages, which are never trusted. */
 import { isNode } from '../../machine/ids.ts'
 
-export type Holds = (value: unknown) => boolean
-/** By field. */
-export type Shape = Readonly<Record<string, Holds>>
+export type FieldValidator = (value: unknown) => boolean
+/** A validator for each field of a message. */
+export type MessageSchema = Readonly<Record<string, FieldValidator>>
 
 export const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
-export const flag: Holds = (value) => typeof value === 'boolean'
-/** Longer texts are refused with a reason by the node; this only keeps junk out. */
-export const text: Holds = (value) => typeof value === 'string' && value.length <= 1_000_000
-export const name: Holds = (value) => typeof value === 'string' && value.length > 0 && value.length <= 128
-export const node: Holds = (value) => typeof value === 'string' && isNode(value)
-export const bytes: Holds = (value) => value instanceof Uint8Array
+export const booleanField: FieldValidator = (value) => typeof value === 'boolean'
+/** This limit only rejects junk. The node enforces the real size limits and replies with a reason. */
+export const textField: FieldValidator = (value) => typeof value === 'string' && value.length <= 1_000_000
+export const nameField: FieldValidator = (value) => typeof value === 'string' && value.length > 0 && value.length <= 128
+export const nodeIdField: FieldValidator = (value) => typeof value === 'string' && isNode(value)
+export const bytesField: FieldValidator = (value) => value instanceof Uint8Array
 
-export function maybe(inner: Holds): Holds {
+export function nullable(inner: FieldValidator): FieldValidator {
   return (value) => value === null || inner(value)
 }
 
-export function optional(inner: Holds): Holds {
+export function optional(inner: FieldValidator): FieldValidator {
   return (value) => value === undefined || inner(value)
 }
 
-export function oneOf(words: readonly string[]): Holds {
-  return (value) => typeof value === 'string' && words.includes(value)
+export function oneOf(choices: readonly string[]): FieldValidator {
+  return (value) => typeof value === 'string' && choices.includes(value)
 }
 
-export function listOf(inner: Holds, most: number): Holds {
-  return (value) => Array.isArray(value) && value.length <= most && value.every(inner)
+export function listOf(inner: FieldValidator, maxLength: number): FieldValidator {
+  return (value) => Array.isArray(value) && value.length <= maxLength && value.every(inner)
 }
 
-/** Null for anything that is not exactly one of these messages. */
-export function messageParser<M>(shapes: Readonly<Record<string, Shape>>): (value: unknown) => M | null {
-  const fields = new Map(Object.entries(shapes).map(([type, shape]) => [type, Object.entries(shape)] as const))
+/** Builds a parser that returns null for any value that matches none of the schemas. */
+export function messageParser<M>(schemas: Readonly<Record<string, MessageSchema>>): (value: unknown) => M | null {
+  const fields = new Map(Object.entries(schemas).map(([type, schema]) => [type, Object.entries(schema)] as const))
   return (value) => {
     if (typeof value !== 'object' || value === null) return null
-    const given = value as Readonly<Record<string, unknown>>
-    const wanted = typeof given.type === 'string' ? fields.get(given.type) : undefined
-    return wanted?.every(([field, holds]) => holds(given[field])) === true ? (value as M) : null
+    const message = value as Readonly<Record<string, unknown>>
+    const validators = typeof message.type === 'string' ? fields.get(message.type) : undefined
+    return validators?.every(([field, isValid]) => isValid(message[field])) === true ? (value as M) : null
   }
 }

@@ -1,54 +1,55 @@
 /**
- * What Raft replicates: any store that obeys this. It is pure and deterministic, without clock and randomness: equal changes in equal order
- * leave equal stores and equal answers on every node. That a retried request counts once is Raft's business (`store.ts`), not the store's.
+ * The interface of a replicated state machine. It is deterministic, without clock or randomness: the same commands in the same order give
+ * the same state and responses on every node. Retries are deduplicated outside it, by client sessions.
  */
-import type { EndpointId, Facts } from '../../machine/contract.ts'
+import type { EndpointId, ResultFacts } from '../../machine/contract.ts'
 import type { OperationValue } from '../limits.ts'
 
-/** What a client asked for, as the log has it. */
-export interface Change {
+/** A client operation, as stored in the log. */
+export interface StoreCommand {
   readonly client: EndpointId
-  /** A client that does not know what became of an operation goes on with a later session. What comes from an older one is late. */
+  /**
+   * The client's session. A client opens a new one after an indeterminate operation, so a command from an older session is a delayed one.
+   */
   readonly session: number
   readonly f: string
   readonly key: string
   readonly value: OperationValue
-  /** The client's own name for what it does, the same in whatever group it asks. Only where a store is cut into parts. */
+  /** The client's operation id, which is the same in every replica group. Set only in sharded stores. */
   readonly op?: string
-  /** The log's own time, in milliseconds: equal on every node, and never less than before. */
+  /** Log time in milliseconds: the same on every node, and monotonic. */
   readonly atMs: number
 }
 
-export interface StoreAnswer {
-  /** `ok`, or in a word why nothing was changed: `conflict held`. */
+export interface StoreResponse {
+  /** `ok`, or a failure code such as `conflict` or `held`, in which case nothing changed. */
   readonly status: string
-  /** ok: what is answered, if anything. Otherwise what stood in the way: the value that a cas met. */
+  /** The result, if any. On failure, the conflicting value that a cas found. */
   readonly value: string | null
-  /** One sentence on a refusal, where the word needs one. */
+  /** One sentence that explains a failure, where the code is not enough. */
   readonly why?: string
-  /** The answer as plain data, for checkers and scripts. */
-  readonly facts?: Facts
+  /** The response as structured data, for checkers and scripts. */
+  readonly facts?: ResultFacts
 }
 
-/** Plain data that the codec can carry. */
-export type Row = readonly unknown[]
+/** One row of a snapshot: plain data that the codec can encode. */
+export type SnapshotRow = readonly unknown[]
 
 export interface StateMachine {
-  apply(change: Change): StoreAnswer
-  /** What it holds under this name at this time of the log; nothing changes. */
-  read(key: string, atMs: number): StoreAnswer
-  /** Everything it holds at this moment, whatever changes while the rows are taken. Equal stores give equal rows in equal order. */
-  snapshot(): Iterable<Row>
-  /** In place of everything it holds. Reads all rows, which may be none. */
-  restore(rows: Iterable<Row>): void
+  apply(command: StoreCommand): StoreResponse
+  /** Reads a key at the given log time, without changing state. */
+  read(key: string, atMs: number): StoreResponse
+  /** Returns a point-in-time view, unaffected by changes made during iteration. Equal states give equal rows in equal order. */
+  snapshot(): Iterable<SnapshotRow>
+  /** Replaces the whole state. Must consume all rows; there may be none. */
+  restore(rows: Iterable<SnapshotRow>): void
 }
 
-/** Where a group of nodes has only some of the keys: which these are, and how they go to another group and come from one. */
-export interface KeyOwner extends StateMachine {
-  /** Null: the change may run here. Otherwise what is answered in its place. */
-  instead(change: Change): StoreAnswer | null
-  /** It ran. */
-  ran(change: Change, answer: StoreAnswer): void
-  /** Why a read of this key is not answered here; null if it is. */
-  lacks(key: string): StoreAnswer | null
+/** The state machine that tracks which shards a replica group owns, and moves them between groups. */
+export interface ShardOwner extends StateMachine {
+  /** Returns the response to give instead of applying the command, or null if the command may run in this group. */
+  intercept(command: StoreCommand): StoreResponse | null
+  recordApplied(command: StoreCommand, response: StoreResponse): void
+  /** Returns a refusal if this group does not serve the key, and null otherwise. */
+  interceptRead(key: string): StoreResponse | null
 }

@@ -1,77 +1,76 @@
 /**
- * What the log builds on each node: the stores, and around them the client sessions that make a retried request count once
- * (dissertation §6.3). Deterministic: no clock, no randomness; equal logs give equal stores.
+ * The state that a replicated log builds on each node: the state machines, plus the client sessions that deduplicate retried requests (Raft
+ * dissertation §6.3). Deterministic: equal logs give equal stores.
  */
 import { assert } from '../../machine/assert.ts'
-import type { EndpointId, Facts } from '../../machine/contract.ts'
-import { RecentMap } from '../recent-map.ts'
-import { NO_NUMBER } from '../rpc.ts'
+import type { EndpointId, ResultFacts } from '../../machine/contract.ts'
+import { RecencyMap } from '../recent-map.ts'
+import { NO_SERIAL } from '../rpc.ts'
 import type { ClientCommand } from './command.ts'
-import { showLane } from './digest.ts'
-import type { Change, Row, StoreAnswer } from './state-machine.ts'
-import { readFence } from './stores/fence.ts'
-import { packed, unpacked } from './stores/parts.ts'
-import { type MakeOwner, Stores } from './stores/stores.ts'
+import { formatLane } from './digest.ts'
+import type { SnapshotRow, StoreCommand, StoreResponse } from './state-machine.ts'
+import { parseFence } from './stores/fence.ts'
+import { decodeSections, encodeSections } from './stores/parts.ts'
+import { CompositeStore, type ShardOwnerFactory } from './stores/stores.ts'
 
-export interface StoreResult extends StoreAnswer {
-  /** open: the new session; otherwise 0. */
+export interface StoreResult extends StoreResponse {
+  /** The new session's id for `open`; otherwise 0. */
   readonly session: number
 }
 
-export interface Session {
+export interface ClientSession {
   readonly client: EndpointId
-  /** The request that opened it, if its entry says so. */
+  /** Id of the request that opened the session; null if the log entry does not record it. */
   readonly opened: string | null
-  /** The last request applied, and what it was answered. */
+  /** Serial number of the last applied request, whose response is cached in `result`. */
   readonly serial: number
   readonly result: StoreResult | null
 }
 
-/** Whether the session has seen this request, or a later one. A request without a number is always a new one. */
-export function hasSeen(session: Session | null, serial: number): session is Session {
-  return session !== null && serial !== NO_NUMBER && serial <= session.serial
+/** Whether the session has applied this request or a later one. A request without a serial number is never a duplicate. */
+export function isDuplicate(session: ClientSession | null, serial: number): session is ClientSession {
+  return session !== null && serial !== NO_SERIAL && serial <= session.serial
 }
 
-/** A change as a client or an entry of the log has it. */
-type Asked = Omit<Change, 'atMs' | 'session'> & { readonly session?: number; readonly atMs?: number; readonly fence?: string }
+/** A write, taken from a client request or a log entry. */
+type CommandInput = Omit<StoreCommand, 'atMs' | 'session'> & { readonly session?: number; readonly atMs?: number; readonly fence?: string }
 
-export interface Applied {
-  /** Null: nothing to answer (a no-op, or a request older than the session's last). */
+export interface ApplyResult {
+  /** Null if no reply is due: a no-op, or a request older than the session's last. */
   readonly result: StoreResult | null
-  /** The session that had to go for a new one. */
+  /** The session that was evicted to make room for a new one. */
   readonly expired: { readonly session: number; readonly client: EndpointId } | null
 }
 
-/** FNV-1a. */
-const CHAIN_START = 0x811c9dc5
-/** Answers to appends grow long; their length and end tell them apart. */
-const DIGESTED_TAIL = 64
+const FNV_OFFSET_BASIS = 0x811c9dc5
+/** Results of appends grow long, so only their length and this many trailing characters are hashed. */
+const HASHED_TAIL_LENGTH = 64
 
-/** What an entry comes to that is none of a client. */
-export const NOTHING: Applied = { result: null, expired: null }
-/** Its first row is the hash chain and the log's time, each other one a session. */
-const SESSIONS = 'sessions'
+/** The result of a log entry that is not a client command. */
+export const NO_RESULT: ApplyResult = { result: null, expired: null }
+/** The snapshot section for sessions. Its first row holds the session hash and the log time; each further row is a session. */
+const SESSIONS_SECTION = 'sessions'
 
-export class Store {
-  private readonly stores: Stores
-  /** Least recently used first. That order comes from the log alone. */
-  private readonly sessions = new RecentMap<number, Session>()
-  /** Client and request to the session that it opened. */
-  private readonly openedBy = new Map<string, number>()
-  /** Over every change of the table, in order: so it covers who is used least recently too. */
-  private chain = CHAIN_START
+export class ReplicatedStore {
+  private readonly stores: CompositeStore
+  /** Sessions, least recently used first. The order depends only on the log. */
+  private readonly sessions = new RecencyMap<number, ClientSession>()
+  /** Maps "client request" to the session that the request opened. */
+  private readonly sessionByRequest = new Map<string, number>()
+  /** Hash chain over every update of the session table, so it also covers the LRU order. */
+  private sessionHash = FNV_OFFSET_BASIS
   private newestMs = 0
   private readonly maxSessions: number
-  /** The bugs `no-sessions` and `volatile-answers`: every copy of a request that comes to the log runs. */
-  private readonly repeats: boolean
-  /** The bug `expire-early`: a session goes while its client still asks, and what comes of it then runs as if it were new. */
-  private readonly forgetsEarly: boolean
+  /** Known-bad variants `no-sessions` and `volatile-answers`: every copy of a request in the log is applied. */
+  private readonly reappliesRetries: boolean
+  /** Known-bad variant `expire-early`: a session expires while in use, and its retries are applied as new requests. */
+  private readonly expiresEarly: boolean
 
-  constructor(maxSessions: number, bug: string, makeOwner: MakeOwner | null = null) {
-    this.stores = new Stores(bug, makeOwner)
-    this.forgetsEarly = bug === 'expire-early'
-    this.maxSessions = this.forgetsEarly ? 1 : maxSessions
-    this.repeats = bug === 'no-sessions' || bug === 'volatile-answers'
+  constructor(maxSessions: number, bug: string, createOwner: ShardOwnerFactory | null = null) {
+    this.stores = new CompositeStore(bug, createOwner)
+    this.expiresEarly = bug === 'expire-early'
+    this.maxSessions = this.expiresEarly ? 1 : maxSessions
+    this.reappliesRetries = bug === 'no-sessions' || bug === 'volatile-answers'
   }
 
   get sessionCount(): number {
@@ -80,157 +79,157 @@ export class Store {
 
   /** Equal for stores that applied the same entries. */
   get sessionDigest(): string {
-    return showLane(this.chain)
+    return formatLane(this.sessionHash)
   }
 
-  /** The log's time at the last entry that had one. */
+  /** Log time of the last timestamped entry. */
   get timeMs(): number {
     return this.newestMs
   }
 
   read(key: string): string | null {
-    return this.ask(key).value
+    return this.readResponse(key).value
   }
 
-  /** With why it cannot be read here, where keys may be elsewhere. */
-  ask(key: string): StoreAnswer {
+  /** Like `read`, but returns the full response, which says so if another replica group owns the key. */
+  readResponse(key: string): StoreResponse {
     return this.stores.read('keys', key, this.newestMs)
   }
 
-  /** What is known of a part of the keys. */
-  part(name: string): Facts {
+  shardFacts(name: string): ResultFacts {
     return this.stores.read('parts', name, this.newestMs).facts ?? {}
   }
 
-  /** What is known of a lock or a queue at this time of the log. */
-  look(store: 'locks' | 'queues', key: string, atMs: number): Facts {
+  /** Returns the state of a lock or queue at the given log time. */
+  factsOf(store: 'locks' | 'queues', key: string, atMs: number): ResultFacts {
     return this.stores.read(store, key, atMs).facts ?? {}
   }
 
-  session(id: number): Session | null {
+  session(id: number): ClientSession | null {
     return this.sessions.get(id) ?? null
   }
 
-  apply(index: number, command: ClientCommand): Applied {
+  apply(index: number, command: ClientCommand): ApplyResult {
     return command.kind === 'open' ? this.open(index, command) : this.write(command)
   }
 
-  /** Beside every session: whoever calls it must know that it may run. */
-  run({ client, session = 0, f, key, value, atMs = 0, fence, op }: Asked): StoreResult {
-    // Leaders stamp by clocks of their own: a new one may lag a little behind the last.
+  /** Applies a write without session deduplication, which is left to the caller. */
+  run({ client, session = 0, f, key, value, atMs = 0, fence, op }: CommandInput): StoreResult {
+    // Leaders stamp entries with their own clocks, and a new leader's may lag slightly. Keep log time monotonic.
     this.newestMs = Math.max(this.newestMs, atMs)
     const change = { client, session, f, key, value, atMs: this.newestMs }
-    const answer = this.stores.apply(op === undefined ? change : { ...change, op }, readFence(fence))
-    // Nearly always. V8 makes a spread of such mixed objects slowly.
-    if (answer.why === undefined && answer.facts === undefined) return { status: answer.status, value: answer.value, session: 0 }
-    return { ...answer, session: 0 }
+    const response = this.stores.apply(op === undefined ? change : { ...change, op }, parseFence(fence))
+    // Fast path for the common case: V8 is slow at spreading objects of mixed shapes.
+    if (response.why === undefined && response.facts === undefined) return { status: response.status, value: response.value, session: 0 }
+    return { ...response, session: 0 }
   }
 
   /**
-   * All of it as it is now, sessions included, in parts of at most 16 kB (one that holds a longer value is longer). The parts are made as
-   * they are taken, over as many steps as one likes: what is applied meanwhile is not in them. Equal stores give equal parts.
+   * Returns a point-in-time snapshot, sessions included, in parts of at most 16 kB (more only for a single larger value). Parts are
+   * generated lazily and exclude later writes. Equal stores give equal parts.
    */
   snapshot(): Iterable<Uint8Array> {
-    const sessions: Row[] = [[this.chain, this.newestMs]]
+    const sessions: SnapshotRow[] = [[this.sessionHash, this.newestMs]]
     for (const [id, { client, opened, serial, result }] of this.sessions) {
-      const told = result === null ? [] : [result.status, result.value, result.why ?? null, result.facts ?? null]
-      sessions.push([id, client, opened, serial, ...told])
+      const resultFields = result === null ? [] : [result.status, result.value, result.why ?? null, result.facts ?? null]
+      sessions.push([id, client, opened, serial, ...resultFields])
     }
-    return packed([{ name: SESSIONS, rows: sessions }, ...this.stores.snapshot()])
+    return encodeSections([{ name: SESSIONS_SECTION, rows: sessions }, ...this.stores.snapshot()])
   }
 
-  /** In place of everything that is here. Throws AssertionFailed for parts that are none of a snapshot. */
+  /** Replaces the whole state. Throws AssertionFailed if the parts are not a valid snapshot. */
   restore(parts: Iterable<Uint8Array>): void {
-    const sections = unpacked(parts)
+    const sections = decodeSections(parts)
     const first = sections.next()
-    assert(first.done !== true && first.value.name === SESSIONS, 'a snapshot begins with the sessions')
+    assert(first.done !== true && first.value.name === SESSIONS_SECTION, 'a snapshot begins with the sessions')
     this.restoreSessions([...first.value.rows])
     this.stores.restore(sections)
   }
 
-  /** The `forget-sessions` bug. */
+  /** Implements the known-bad variant `forget-sessions`. */
   forgetSessions(): void {
     this.sessions.clear()
   }
 
-  private restoreSessions([head, ...rows]: readonly Row[]): void {
+  private restoreSessions([head, ...rows]: readonly SnapshotRow[]): void {
     this.sessions.clear()
-    this.openedBy.clear()
-    this.chain = Number(head?.[0])
+    this.sessionByRequest.clear()
+    this.sessionHash = Number(head?.[0])
     this.newestMs = Number(head?.[1])
-    for (const [id, client, opened, serial, ...told] of rows) {
+    for (const [id, client, opened, serial, ...resultFields] of rows) {
       this.sessions.set(Number(id), {
         client: String(client),
         opened: opened as string | null,
         serial: Number(serial),
-        result: resultOf(told),
+        result: resultOf(resultFields),
       })
-      this.openedBy.set(`${client} ${opened}`, Number(id))
+      this.sessionByRequest.set(`${client} ${opened}`, Number(id))
     }
   }
 
-  /** A client that hears no answer asks again. Of a second session it would know nothing, and with few of them it would push out its first. */
-  private open(index: number, { client, request }: Extract<ClientCommand, { kind: 'open' }>): Applied {
-    const known = this.openedBy.get(`${client} ${request}`)
-    if (request !== undefined && known !== undefined) return { result: { status: 'ok', value: null, session: known }, expired: null }
-    let expired: Applied['expired'] = null
+  /** Idempotent per request: a retried `open` would otherwise create a second session, which could evict the client's first. */
+  private open(index: number, { client, request }: Extract<ClientCommand, { kind: 'open' }>): ApplyResult {
+    const existingId = this.sessionByRequest.get(`${client} ${request}`)
+    if (request !== undefined && existingId !== undefined)
+      return { result: { status: 'ok', value: null, session: existingId }, expired: null }
+    let expired: ApplyResult['expired'] = null
     const { oldest } = this.sessions
     if (this.sessions.size >= this.maxSessions && oldest !== null) {
       const session = oldest.key
       const { client: owner, opened } = oldest.value
       this.sessions.delete(session)
-      this.openedBy.delete(`${owner} ${opened}`)
-      this.chain = hashed(this.chain, `expired ${session}`)
+      this.sessionByRequest.delete(`${owner} ${opened}`)
+      this.sessionHash = hashText(this.sessionHash, `expired ${session}`)
       expired = { session, client: owner }
     }
-    this.openedBy.set(`${client} ${request}`, index)
-    this.remember(index, { client, opened: request ?? null, serial: 0, result: null })
+    this.sessionByRequest.set(`${client} ${request}`, index)
+    this.updateSession(index, { client, opened: request ?? null, serial: 0, result: null })
     return { result: { status: 'ok', value: null, session: index }, expired }
   }
 
-  private write(command: Extract<ClientCommand, { kind: 'write' }>): Applied {
+  private write(command: Extract<ClientCommand, { kind: 'write' }>): ApplyResult {
     const session = this.sessions.get(command.session)
-    if (session === undefined && this.forgetsEarly) return { result: this.run(command), expired: null }
+    if (session === undefined && this.expiresEarly) return { result: this.run(command), expired: null }
     if (session === undefined) return { result: { status: 'expired', value: null, session: 0 }, expired: null }
-    const repeated = hasSeen(session, command.serial) && !this.repeats
+    const repeated = isDuplicate(session, command.serial) && !this.reappliesRetries
     const result = repeated ? session.result : this.run(command)
-    const isSame = repeated || command.serial === NO_NUMBER
+    const isSame = repeated || command.serial === NO_SERIAL
     const { client, opened } = session
-    this.remember(command.session, isSame ? session : { client, opened, serial: command.serial, result })
-    // An older serial has no reader any more: its client went on to the next.
+    this.updateSession(command.session, isSame ? session : { client, opened, serial: command.serial, result })
+    // No reply is due for an older serial: the client has moved on to its next request.
     return { result: repeated && command.serial < session.serial ? null : result, expired: null }
   }
 
-  private remember(id: number, session: Session): void {
+  private updateSession(id: number, session: ClientSession): void {
     const { client, serial, result } = session
     this.sessions.set(id, session)
-    // The hash of these words with a space between them. Snapshots hold the chain, so it has to stay what it is.
-    let chain = hashed(this.chain, String(id))
-    chain = hashedWord(chain, client)
-    chain = hashedWord(chain, String(serial))
-    chain = hashedWord(chain, result?.status)
-    chain = hashedWord(chain, result?.value?.length.toString())
-    this.chain = hashedWord(chain, result?.value?.slice(-DIGESTED_TAIL))
+    // Hashes these fields, separated by spaces. Snapshots store the hash, so the formula must not change.
+    let chain = hashText(this.sessionHash, String(id))
+    chain = hashWord(chain, client)
+    chain = hashWord(chain, String(serial))
+    chain = hashWord(chain, result?.status)
+    chain = hashWord(chain, result?.value?.length.toString())
+    this.sessionHash = hashWord(chain, result?.value?.slice(-HASHED_TAIL_LENGTH))
   }
 }
 
-function hashed(before: number, text: string): number {
+function hashText(before: number, text: string): number {
   let chain = before
   for (let i = 0; i < text.length; i++) chain = Math.imul(chain ^ text.charCodeAt(i), 0x01000193)
   return chain
 }
 
-function hashedWord(before: number, word = 'undefined'): number {
-  return hashed(hashed(before, ' '), word)
+function hashWord(before: number, word = 'undefined'): number {
+  return hashText(hashText(before, ' '), word)
 }
 
-function resultOf([status, value, why, facts]: Row): StoreResult | null {
+function resultOf([status, value, why, facts]: SnapshotRow): StoreResult | null {
   if (status === undefined) return null
   return {
     status: String(status),
     value: value as string | null,
     ...(why === null ? {} : { why: String(why) }),
-    ...(facts === null ? {} : { facts: facts as Facts }),
+    ...(facts === null ? {} : { facts: facts as ResultFacts }),
     session: 0,
   }
 }

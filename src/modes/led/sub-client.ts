@@ -1,15 +1,15 @@
-/** A client inside another machine: what it sends and what it is answered pass through whoever has it. */
+/** Runs a client state machine inside another machine, which forwards its messages. */
 import type { EndpointId, Input, Machine, Operation, Output } from '../../machine/contract.ts'
 
-export class SubClient {
+export class EmbeddedClient {
   readonly #machine: Machine
   #inputs: Input[]
   #deadlineUs = Number.POSITIVE_INFINITY
 
-  /** `life`: of the machine that has it. */
-  constructor(machine: Machine, life: number) {
+  /** `incarnation` is that of the enclosing machine. */
+  constructor(machine: Machine, incarnation: number) {
     this.#machine = machine
-    this.#inputs = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: life }]
+    this.#inputs = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation }]
   }
 
   get deadlineUs(): number {
@@ -20,7 +20,7 @@ export class SubClient {
     this.#inputs.push({ kind: 'control', control: { type: 'invoke', operation } })
   }
 
-  reach(nodes: readonly EndpointId[] | null): void {
+  setReachable(nodes: readonly EndpointId[] | null): void {
     this.#inputs.push({ kind: 'control', control: { type: 'reach', nodes } })
   }
 
@@ -28,11 +28,11 @@ export class SubClient {
     this.#inputs.push({ kind: 'control', control: { type: 'set', name, value } })
   }
 
-  hear(from: EndpointId, message: unknown): void {
+  receive(from: EndpointId, message: unknown): void {
     this.#inputs.push({ kind: 'message', from, message })
   }
 
-  /** Null if there was nothing to do. */
+  /** Returns null if there was no input and no timer was due. */
   step(nowUs: number): Output | null {
     if (nowUs >= this.#deadlineUs) this.#inputs.push({ kind: 'tick' })
     if (this.#inputs.length === 0) return null

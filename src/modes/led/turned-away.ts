@@ -1,46 +1,43 @@
 /**
- * Clients that this node could not tell who leads. It tells them as soon as it knows: they would else find out only when they ask again, and the
- * first write after a leader's death would wait for that too.
+ * Remembers clients that were refused with `no-leader`, so that the node can notify them as soon as it learns the leader. Otherwise the
+ * first write after a failover would also have to wait for the client's retry timer.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 
-export interface Asked {
+export interface ClientAttempt {
   readonly client: EndpointId
   readonly request: string
   readonly attempt: number
 }
 
-interface TurnedAway {
-  readonly asked: Asked
+interface RefusedClient {
+  readonly asked: ClientAttempt
   readonly definite: boolean
-  /** The leader that it was told, if any: one that is dead, perhaps. */
-  readonly told: EndpointId | null
+  /** The leader named in the refusal, if any. It may be dead. */
+  readonly leaderHint: EndpointId | null
   readonly atUs: number
 }
 
-/** Of more than this many clients the earliest have to ask again by themselves. */
-const MOST = 1_024
+/** Beyond this number, the oldest clients are dropped and rely on their own retries. */
+const MAX_CLIENTS = 1_024
 
-export class TurnedAwayClients {
-  /** By client, the newest last: each does one thing at a time. */
-  readonly #clients = new Map<EndpointId, TurnedAway>()
+export class RefusedClients {
+  /** One entry per client, oldest first. A client has only one operation in flight. */
+  readonly #clients = new Map<EndpointId, RefusedClient>()
 
-  add(one: TurnedAway): void {
-    this.#clients.delete(one.asked.client)
-    if (this.#clients.size >= MOST) for (const earliest of this.#clients.keys()) if (this.#clients.delete(earliest)) break
-    this.#clients.set(one.asked.client, one)
+  add(refused: RefusedClient): void {
+    this.#clients.delete(refused.asked.client)
+    if (this.#clients.size >= MAX_CLIENTS) for (const earliest of this.#clients.keys()) if (this.#clients.delete(earliest)) break
+    this.#clients.set(refused.asked.client, refused)
   }
 
-  /**
-   * Those that were turned away since then, in an earlier step than this one, and were told of another leader, or of none. They are forgotten
-   * with it.
-   */
-  take(leader: EndpointId, sinceUs: number, nowUs: number): readonly TurnedAway[] {
-    const found: TurnedAway[] = []
-    for (const [client, one] of this.#clients) {
-      if ((one.told === leader && one.atUs >= sinceUs) || one.atUs === nowUs) continue
+  /** Removes and returns the clients that were refused since `sinceUs`, before the current step, with a hint other than `leader`. */
+  takeOutdated(leader: EndpointId, sinceUs: number, nowUs: number): readonly RefusedClient[] {
+    const found: RefusedClient[] = []
+    for (const [client, refused] of this.#clients) {
+      if ((refused.leaderHint === leader && refused.atUs >= sinceUs) || refused.atUs === nowUs) continue
       this.#clients.delete(client)
-      if (one.atUs >= sinceUs) found.push(one)
+      if (refused.atUs >= sinceUs) found.push(refused)
     }
     return found
   }

@@ -1,4 +1,4 @@
-/** Known-bad variants of jobs of many tasks: each leaves out one rule, and one check must catch it. */
+/** Known-bad variants of MapReduce: each leaves out one rule, and one check must catch it. */
 import type { BugSpec } from '../mode.ts'
 
 export const bugs = [
@@ -24,4 +24,4 @@ export const bugs = [
   },
 ] as const satisfies readonly BugSpec[]
 
-export type Bug = (typeof bugs)[number]['name']
+export type MapReduceBug = (typeof bugs)[number]['name']

@@ -1,66 +1,69 @@
-/** Tasks over files, with functions from a file of the user's: the host does them beside the machine. */
-import type { Chore } from '../../machine/contract.ts'
-import type { Order, Terms } from './messages.ts'
-import type { Hands, Outcome } from './worker.ts'
+/** The executor for jobs over files. It delegates all I/O and user code to the host, outside the deterministic machine. */
+import type { HostTask } from '../../machine/contract.ts'
+import type { JobConfig, TaskAssignment } from './messages.ts'
+import type { TaskExecutor, TaskOutcome } from './worker.ts'
 
-/** What the host is asked for, by the name of the chore. */
-export interface ChoreWork {
-  readonly run: { readonly terms: Terms; readonly order: Order }
-  /** The chore of this id is not wanted any more. */
+/** The arguments of each kind of host task. */
+export interface HostTaskArgs {
+  readonly run: { readonly terms: JobConfig; readonly order: TaskAssignment }
+  /** Cancels the `run` host task with this id. */
   readonly stop: { readonly id: number }
   readonly read: { readonly attempt: number; readonly piece: number; readonly at: number }
   readonly take: { readonly reduce: number; readonly map: number; readonly at: number; readonly bytes: Uint8Array }
-  readonly forget: { readonly terms: Terms }
+  readonly forget: { readonly terms: JobConfig }
 }
 
-export interface ReadAnswer {
+export interface PartitionChunk {
   readonly bytes: Uint8Array | null
   readonly size: number
 }
 
-export class ByHost implements Hands {
-  readonly #ask: (chore: Chore) => void
-  readonly #waiting = new Map<number, (answer: unknown) => void>()
-  #asked = 0
+export class HostTaskExecutor implements TaskExecutor {
+  readonly #submit: (hostTask: HostTask) => void
+  readonly #callbacks = new Map<number, (result: unknown) => void>()
+  #lastId = 0
 
-  constructor(ask: (chore: Chore) => void) {
-    this.#ask = ask
+  constructor(submit: (hostTask: HostTask) => void) {
+    this.#submit = submit
   }
 
-  /** The host has done it. */
-  done(id: number, answer: unknown): void {
-    const then = this.#waiting.get(id)
-    this.#waiting.delete(id)
-    then?.(answer)
+  onHostTaskDone(id: number, result: unknown): void {
+    const callback = this.#callbacks.get(id)
+    this.#callbacks.delete(id)
+    callback?.(result)
   }
 
-  #begin<W extends keyof ChoreWork>(what: W, about: ChoreWork[W], then: (answer: unknown) => void = () => undefined): number {
-    const id = ++this.#asked
-    if (what !== 'stop' && what !== 'forget') this.#waiting.set(id, then)
-    this.#ask({ id, what, about })
+  #startHostTask<W extends keyof HostTaskArgs>(
+    what: W,
+    about: HostTaskArgs[W],
+    callback: (result: unknown) => void = () => undefined,
+  ): number {
+    const id = ++this.#lastId
+    if (what !== 'stop' && what !== 'forget') this.#callbacks.set(id, callback)
+    this.#submit({ id, what, about })
     return id
   }
 
-  run(terms: Terms, order: Order, done: (outcome: Outcome) => void): () => void {
-    const id = this.#begin('run', { terms, order }, (answer) => done(answer as Outcome))
+  run(terms: JobConfig, order: TaskAssignment, done: (outcome: TaskOutcome) => void): () => void {
+    const id = this.#startHostTask('run', { terms, order }, (result) => done(result as TaskOutcome))
     return () => {
-      if (this.#waiting.delete(id)) this.#begin('stop', { id })
+      if (this.#callbacks.delete(id)) this.#startHostTask('stop', { id })
     }
   }
 
-  read(attempt: number, piece: number, at: number, got: (bytes: Uint8Array | null, size: number) => void): void {
-    this.#begin('read', { attempt, piece, at }, (answer) => {
-      const { bytes, size } = answer as ReadAnswer
-      got(bytes, size)
+  readChunk(attempt: number, piece: number, at: number, onChunk: (bytes: Uint8Array | null, size: number) => void): void {
+    this.#startHostTask('read', { attempt, piece, at }, (result) => {
+      const { bytes, size } = result as PartitionChunk
+      onChunk(bytes, size)
     })
   }
 
-  take(reduce: number, map: number, at: number, bytes: Uint8Array, then: (failure: string | null) => void): void {
-    this.#begin('take', { reduce, map, at, bytes }, (answer) => then(typeof answer === 'string' ? answer : null))
+  storeChunk(reduce: number, map: number, at: number, bytes: Uint8Array, callback: (failure: string | null) => void): void {
+    this.#startHostTask('take', { reduce, map, at, bytes }, (result) => callback(typeof result === 'string' ? result : null))
   }
 
-  forget(terms: Terms): void {
-    this.#waiting.clear()
-    this.#begin('forget', { terms })
+  discardJob(terms: JobConfig): void {
+    this.#callbacks.clear()
+    this.#startHostTask('forget', { terms })
   }
 }

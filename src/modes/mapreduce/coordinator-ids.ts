@@ -1,6 +1,6 @@
 import type { EndpointId } from '../../machine/contract.ts'
 
-/** One process, or three on Raft, of which one may die. */
-export function coordinatorIds(how: 'one' | 'raft'): readonly EndpointId[] {
-  return how === 'raft' ? ['q0', 'q1', 'q2'] : ['q0']
+/** The ids of the MapReduce coordinators: a single process, or a Raft group of three that tolerates one failure. */
+export function coordinatorIds(deployment: 'one' | 'raft'): readonly EndpointId[] {
+  return deployment === 'raft' ? ['q0', 'q1', 'q2'] : ['q0']
 }

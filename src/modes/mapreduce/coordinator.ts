@@ -1,406 +1,422 @@
 /**
- * The coordinator gives tasks to workers, one job after the other. It hears from each worker while a job runs; what a silent one did, and what maps it
- * had done, somebody else does again. Its table is kept, so whoever decides after it goes on from there. If the
- * table is lost, the client's next request starts the job again as a new execution.
+ * The MapReduce coordinator (the paper's master). It runs one job at a time, re-executes a failed worker's running tasks and completed map
+ * tasks, and starts backup tasks for stragglers. The task table is persisted, so that a successor resumes the job; if it is lost, the
+ * client's next request restarts the job as a new execution.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber, isNode } from '../../machine/ids.ts'
+import { compareIds, isNode } from '../../machine/ids.ts'
 import type { Random } from '../../machine/random.ts'
 import { reached } from '../../machine/situations.ts'
 import { SECOND } from '../../machine/time.ts'
 import { BoundedMap } from '../bounded-map.ts'
-import type { Decider, Keeper } from '../council/decider.ts'
-import { fits, MAX_VALUE_BYTES } from '../limits.ts'
-import type { HelperRoleOptions } from '../mode.ts'
-import { type Ended, parseForCoordinator, type ToClient, type ToCoordinator, type ToWorker } from './messages.ts'
-import { ordersFor, resultOf } from './orders.ts'
-import { pictureOf } from './picture.ts'
+import type { ControllerHost, ControllerLogic } from '../council/decider.ts'
+import { fitsInBytes, MAX_VALUE_BYTES } from '../limits.ts'
+import type { HelperMachineOptions } from '../mode.ts'
+import {
+  type AttemptResult,
+  type JobStatusReply,
+  type MessageToCoordinator,
+  type MessageToWorker,
+  parseCoordinatorMessage,
+} from './messages.ts'
+import { assignmentsFor, jobResultOf } from './orders.ts'
+import { taskOverviewOf } from './picture.ts'
 import { situations } from './situations.ts'
-import { type CoordinatorStatus, statusOf } from './status.ts'
-import { type Attempt, isDone, type JobSpec, type Kind, type Task, TaskTable } from './task-table.ts'
-import { Workers } from './workers.ts'
+import { type CoordinatorStatus, coordinatorStatusOf } from './status.ts'
+import { isTaskDone, type JobSpec, type MapReduceTask, type TaskAttempt, type TaskKind, TaskTable } from './task-table.ts'
+import { WorkerPool } from './workers.ts'
 
-type Report = Extract<ToCoordinator, { type: 'report' }>
+type WorkerReport = Extract<MessageToCoordinator, { type: 'report' }>
 
-/** What it has to know of the settings, which may change while it runs. */
-export interface CoordinatorOptions {
+/** The settings that the coordinator reads, which may change at run time. */
+export interface MapReduceCoordinatorOptions {
   readonly now: { readonly silenceUs: number; readonly backups: boolean }
   set(name: string, value: string): void
 }
 
-/** A client asks four times in `silence`. Nobody waits for a job that was not asked for so long, as a part of `silence`. */
-const FORGOTTEN = 10
-const MOST_DROPPED = 1_000
-/** The results of so many jobs are remembered, for clients whose answer was lost before the next job began. */
+/** A job is cancelled when its client has not polled for this multiple of `silence`. Clients poll four times per `silence`. */
+const CLIENT_TIMEOUT_FACTOR = 10
+const MAX_CANCELLED_REQUESTS = 1_000
+/** Number of job results cached for clients whose reply was lost before the next job began. */
 const MAX_RESULTS = 64
-/** How often people hear how far a long job is. */
-const PROGRESS_US = 5 * SECOND
-/** A task gets a second worker when it takes so many times as long as the longest one of its kind that is done. */
-const SLOW = 2
+const PROGRESS_INTERVAL_US = 5 * SECOND
+/** A task gets a backup attempt once it has run this many times as long as the slowest completed task of its kind. */
+const STRAGGLER_FACTOR = 2
 
-export class Coordinator implements Decider {
+export class MapReduceCoordinator implements ControllerLogic {
   readonly #servers: readonly EndpointId[]
   readonly #bug: string
-  readonly #keeper: Keeper
+  readonly #host: ControllerHost
   readonly #random: Random
-  readonly #options: CoordinatorOptions
+  readonly #options: MapReduceCoordinatorOptions
   #table: TaskTable | null = null
-  #isChanged = false
-  readonly #workers: Workers
-  /** By attempt. */
-  readonly #begunUs = new Map<number, number>()
-  readonly #longestUs = new Map<Kind, number>()
-  /** Those that have to hear something now, not only at the next call. */
-  readonly #toTell = new Set<EndpointId>()
-  #over = new Map<EndpointId, number[]>()
-  /** The execution that each worker has to drop, as its report showed. */
-  readonly #stale = new Map<EndpointId, string>()
-  /** The last execution that this process ended. */
-  #retired: string | null = null
-  /** By request. */
-  #results = new BoundedMap<string, ToClient>(MAX_RESULTS)
+  #isDirty = false
+  readonly #workers: WorkerPool
+  readonly #attemptStartUs = new Map<number, number>()
+  readonly #maxDurationUs = new Map<TaskKind, number>()
+  /** Workers that get their orders at the end of this step, without waiting for the next heartbeat. */
+  readonly #workersToNotify = new Set<EndpointId>()
+  #closedAttempts = new Map<EndpointId, number[]>()
+  /** The obsolete execution that each worker reported and must drop. */
+  readonly #staleExecutions = new Map<EndpointId, string>()
+  #lastEndedExecution: string | null = null
+  /** Final replies of earlier jobs, by request id. */
+  #results = new BoundedMap<string, JobStatusReply>(MAX_RESULTS)
   #client: EndpointId | null = null
-  #answers: { readonly to: EndpointId; readonly message: ToClient }[] = []
-  /** Their clients do not wait any more. What they asked may still be on its way. */
-  readonly #dropped = new BoundedMap<string, true>(MOST_DROPPED)
-  #askedUs = 0
+  #clientReplies: { readonly to: EndpointId; readonly message: JobStatusReply }[] = []
+  /** Cancelled requests are remembered because duplicates of them may still be in flight. */
+  readonly #cancelledRequests = new BoundedMap<string, true>(MAX_CANCELLED_REQUESTS)
+  #lastClientPollUs = 0
   #nowUs = 0
-  #calledUs = 0
-  /** When this process began with the job, and how many tasks were done then. */
-  #beganUs = 0
-  #doneBefore = 0
-  #toldUs = 0
+  #lastHeartbeatUs = 0
+  /** When this process started or resumed the job. */
+  #jobStartUs = 0
+  #doneAtStart = 0
+  #lastProgressUs = 0
 
-  constructor({ nodes, bug, random }: Pick<HelperRoleOptions, 'nodes' | 'bug' | 'random'>, keeper: Keeper, options: CoordinatorOptions) {
-    this.#servers = [...nodes].sort(byNumber)
-    this.#workers = new Workers(this.#servers)
+  constructor(
+    { nodes, bug, random }: Pick<HelperMachineOptions, 'nodes' | 'bug' | 'random'>,
+    host: ControllerHost,
+    options: MapReduceCoordinatorOptions,
+  ) {
+    this.#servers = [...nodes].sort(compareIds)
+    this.#workers = new WorkerPool(this.#servers)
     this.#bug = bug
-    this.#keeper = keeper
+    this.#host = host
     this.#random = random
     this.#options = options
   }
 
-  at(nowUs: number): void {
-    if (nowUs - this.#nowUs > this.#options.now.silenceUs / 2) this.#workers.forgive(nowUs)
+  setTime(nowUs: number): void {
+    if (nowUs - this.#nowUs > this.#options.now.silenceUs / 2) this.#workers.restartTimeouts(nowUs)
     this.#nowUs = nowUs
   }
 
-  begin(kept: string | null, forgot: boolean): void {
-    this.#table = TaskTable.read(kept)
-    if (this.#running !== null) reached(situations.jobResumed)
-    if (forgot) {
+  activate(stored: string | null, wasStateLost: boolean): void {
+    this.#table = TaskTable.deserialize(stored)
+    if (this.#runningJob !== null) reached(situations.jobResumed)
+    if (wasStateLost) {
       reached(situations.tableLost)
-      for (const id of this.#servers) this.#toTell.add(id)
+      for (const id of this.#servers) this.#workersToNotify.add(id)
     }
-    // What this process decided in an earlier term may never have been committed.
-    this.#retired = null
+    // Discard volatile state: decisions made in an earlier term may never have been committed.
+    this.#lastEndedExecution = null
     this.#results = new BoundedMap(MAX_RESULTS)
-    this.#stale.clear()
+    this.#staleExecutions.clear()
     this.#client = null
-    this.#answers = []
-    this.#askedUs = this.#nowUs
-    this.#goOn()
+    this.#clientReplies = []
+    this.#lastClientPollUs = this.#nowUs
+    this.#resetJobTracking()
   }
 
-  /** With a job that is new, or new to this process. */
-  #goOn(): void {
-    this.#begunUs.clear()
-    this.#longestUs.clear()
-    this.#over.clear()
-    this.#workers.listen(this.#nowUs)
-    this.#beganUs = this.#nowUs
-    this.#doneBefore = this.#table?.tasks.filter(isDone).length ?? 0
-    this.#calledUs = 0
+  /** Resets the volatile state for a job that is starting or being resumed. */
+  #resetJobTracking(): void {
+    this.#attemptStartUs.clear()
+    this.#maxDurationUs.clear()
+    this.#closedAttempts.clear()
+    this.#workers.reset(this.#nowUs)
+    this.#jobStartUs = this.#nowUs
+    this.#doneAtStart = this.#table?.tasks.filter(isTaskDone).length ?? 0
+    this.#lastHeartbeatUs = 0
   }
 
   get deadlineUs(): number {
-    return this.#running === null ? Number.POSITIVE_INFINITY : this.#calledUs + this.#options.now.silenceUs / 4
+    return this.#runningJob === null ? Number.POSITIVE_INFINITY : this.#lastHeartbeatUs + this.#options.now.silenceUs / 4
   }
 
   get status(): CoordinatorStatus {
-    return statusOf('coordinator', this.#table, this.#leftUs)
+    return coordinatorStatusOf('coordinator', this.#table, this.#remainingUs)
   }
 
-  standby(kept: string | null): CoordinatorStatus {
-    return statusOf('standby', TaskTable.read(kept), null)
+  standbyStatus(stored: string | null): CoordinatorStatus {
+    return coordinatorStatusOf('standby', TaskTable.deserialize(stored), null)
   }
 
   set(name: string, value: string): void {
     this.#options.set(name, value)
   }
 
-  get #running(): TaskTable | null {
+  get #runningJob(): TaskTable | null {
     return this.#table?.isOver === false ? this.#table : null
   }
 
   // -- clients
 
   receive(from: EndpointId, raw: unknown): void {
-    const message = parseForCoordinator(raw)
-    if (message?.type === 'change') this.#ask(from, message.spec)
+    const message = parseCoordinatorMessage(raw)
+    if (message?.type === 'change') this.#onSubmit(from, message.spec)
     else if (message?.type === 'drop-job') {
-      this.#dropped.keep(message.request, true)
-      if (this.#running?.spec.request === message.request) this.#stop()
-    } else if (message?.type === 'report' && isNode(from)) this.#hear(from, message)
+      this.#cancelledRequests.getOrInsert(message.request, true)
+      if (this.#runningJob?.spec.request === message.request) this.#cancelJob()
+    } else if (message?.type === 'report' && isNode(from)) this.#onReport(from, message)
   }
 
-  #ask(client: EndpointId, spec: JobSpec): void {
+  #onSubmit(client: EndpointId, spec: JobSpec): void {
     const { request } = spec
-    if (this.#dropped.get(request) === true) return
+    if (this.#cancelledRequests.get(request) === true) return
     if (this.#table?.spec.request !== request) {
       const result = this.#results.get(request)
       if (result !== undefined) {
         reached(situations.resultRepeated)
-        this.#answers.push({ to: client, message: result })
+        this.#clientReplies.push({ to: client, message: result })
         return
       }
-      if (this.#running !== null) {
+      if (this.#runningJob !== null) {
         reached(situations.jobQueued)
-        this.#answers.push({ to: client, message: { ...this.#told(this.#running), request, execution: null, why: 'another job runs' } })
+        this.#clientReplies.push({
+          to: client,
+          message: { ...this.#jobStatusReply(this.#runningJob), request, execution: null, why: 'another job runs' },
+        })
         return
       }
-      this.#start(spec)
+      this.#startJob(spec)
     }
     this.#client = client
-    this.#askedUs = this.#nowUs
-    this.#tellClient()
+    this.#lastClientPollUs = this.#nowUs
+    this.#replyToClient()
   }
 
-  #start(spec: JobSpec): void {
+  #startJob(spec: JobSpec): void {
     reached(situations.jobStarted)
-    if (this.#table !== null) this.#results.keep(this.#table.spec.request, this.#told(this.#table))
-    // The name is random, because a counter would be lost with the disk. Each incarnation has its own random stream.
-    const part = (): string => this.#random.between(0, 0xffffffff).toString(36)
-    this.#table = new TaskTable(spec, `${part()}-${part()}`)
-    this.#isChanged = true
-    this.#goOn()
-    this.#keeper.emit('job-begins', { job: spec.functions, maps: spec.lines?.length ?? 0, reduces: spec.reducers })
+    if (this.#table !== null) this.#results.getOrInsert(this.#table.spec.request, this.#jobStatusReply(this.#table))
+    // The execution id is random, because a counter would be lost with the disk. Each incarnation has its own random stream.
+    const randomWord = (): string => this.#random.between(0, 0xffffffff).toString(36)
+    this.#table = new TaskTable(spec, `${randomWord()}-${randomWord()}`)
+    this.#isDirty = true
+    this.#resetJobTracking()
+    this.#host.emit('job-begins', { job: spec.functions, maps: spec.lines?.length ?? 0, reduces: spec.reducers })
   }
 
-  /** Nobody waits for it. Whoever asks for it again gets it done from the beginning. */
-  #stop(): void {
+  /** Cancels the running job. A later request for it starts from the beginning. */
+  #cancelJob(): void {
     reached(situations.jobCancelled)
-    this.#retired = this.#table?.execution ?? null
+    this.#lastEndedExecution = this.#table?.execution ?? null
     this.#table = null
     this.#client = null
-    this.#isChanged = true
-    for (const id of this.#servers) this.#toTell.add(id)
-    this.#keeper.emit('job-stopped', {})
+    this.#isDirty = true
+    for (const id of this.#servers) this.#workersToNotify.add(id)
+    this.#host.emit('job-stopped', {})
   }
 
-  #fail(why: string): void {
-    if (this.#running === null) return
-    this.#running.failure = why
-    this.#ended()
-    this.#keeper.emit('job-failed', { why })
+  #failJob(why: string): void {
+    if (this.#runningJob === null) return
+    this.#runningJob.failure = why
+    this.#onJobEnded()
+    this.#host.emit('job-failed', { why })
   }
 
-  #ended(): void {
-    this.#retired = this.#table?.execution ?? null
-    this.#isChanged = true
-    for (const id of this.#servers) this.#toTell.add(id)
-    this.#tellClient()
+  #onJobEnded(): void {
+    this.#lastEndedExecution = this.#table?.execution ?? null
+    this.#isDirty = true
+    for (const id of this.#servers) this.#workersToNotify.add(id)
+    this.#replyToClient()
   }
 
-  #tellClient(): void {
-    if (this.#table !== null && this.#client !== null) this.#answers.push({ to: this.#client, message: this.#told(this.#table) })
+  #replyToClient(): void {
+    if (this.#table !== null && this.#client !== null)
+      this.#clientReplies.push({ to: this.#client, message: this.#jobStatusReply(this.#table) })
   }
 
-  /** How the job stands, for its client. */
-  #told(table: TaskTable): ToClient {
-    const { runs, tasks, pairs } = statusOf('coordinator', table, null)
+  #jobStatusReply(table: TaskTable): JobStatusReply {
+    const { runs, tasks, pairs } = coordinatorStatusOf('coordinator', table, null)
     const { spec, execution, failure } = table
-    const told = { type: 'job-told', request: spec.request, execution, value: '', counts: { runs, tasks: tasks.length, pairs } } as const
-    if (failure !== null) return { ...told, state: 'failed', why: failure }
-    if (table.isDone) return { ...told, state: 'done', why: '', value: resultOf(table) }
-    return { ...told, state: 'waiting', why: 'its tasks are not done' }
+    const base = { type: 'job-told', request: spec.request, execution, value: '', counts: { runs, tasks: tasks.length, pairs } } as const
+    if (failure !== null) return { ...base, state: 'failed', why: failure }
+    if (table.isDone) return { ...base, state: 'done', why: '', value: jobResultOf(table) }
+    return { ...base, state: 'waiting', why: 'its tasks are not done' }
   }
 
   // -- workers
 
-  #hear(from: EndpointId, report: Report): void {
-    if (!this.#workers.hears(from, report.life, this.#nowUs)) {
+  #onReport(from: EndpointId, report: WorkerReport): void {
+    if (!this.#workers.recordReport(from, report.life, this.#nowUs)) {
       reached(situations.staleReport)
       return
     }
-    const table = this.#running
+    const table = this.#runningJob
     if (table === null || report.execution !== table.execution) {
       if (report.execution === null) return
-      // An execution is kept before any worker hears of it, so one that does not run now will never run again.
+      // An execution is persisted before any worker learns of it, so one that is not running now will never run again.
       reached(situations.executionRetired)
-      this.#stale.set(from, report.execution)
-      this.#toTell.add(from)
+      this.#staleExecutions.set(from, report.execution)
+      this.#workersToNotify.add(from)
       return
     }
-    if (this.#lose(from, (life) => life < report.life, 'has started again')) reached(situations.workerRestarted)
-    for (const ended of report.ended) this.#end(table, { from, life: report.life }, ended)
-    for (const attempt of report.missing) this.#isMissing(table, from, attempt)
+    if (this.#loseAttempts(from, (life) => life < report.life, 'has started again')) reached(situations.workerRestarted)
+    for (const ended of report.ended) this.#onAttemptEnded(table, { from, life: report.life }, ended)
+    for (const attempt of report.missing) this.#onOutputMissing(table, from, attempt)
   }
 
-  #end(table: TaskTable, { from, life }: { from: EndpointId; life: number }, { attempt: id, output, failure }: Ended): void {
-    const [task, attempt] = table.find(id) ?? []
+  #onAttemptEnded(
+    table: TaskTable,
+    { from, life }: { from: EndpointId; life: number },
+    { attempt: id, output, failure }: AttemptResult,
+  ): void {
+    const [task, attempt] = table.findAttempt(id) ?? []
     if (task === undefined || attempt?.worker !== from || attempt.life !== life) return
-    this.#isOver(attempt)
+    this.#closeAttempt(attempt)
     if (table.isOver || attempt.state === 'done') return
     if (failure !== null) {
-      this.#fail(failure)
+      this.#failJob(failure)
       return
     }
-    this.#isChanged = true
-    if (attempt.state === 'lost' && !isDone(task)) reached(situations.lostAttemptWins)
-    if (!table.finish(task, attempt, output)) {
+    this.#isDirty = true
+    if (attempt.state === 'lost' && !isTaskDone(task)) reached(situations.lostAttemptWins)
+    if (!table.completeAttempt(task, attempt, output)) {
       reached(situations.lateAttempt)
-      // The known-bad variant gives no final name to what a task made: whoever comes later writes into the same place.
+      // The variant `no-rename` skips the atomic commit of task output: a late attempt appends to the same output.
       if (this.#bug === 'no-rename') task.output = `${task.output ?? ''}${output ?? ''}`
       attempt.state = 'lost'
       return
     }
-    const tookUs = this.#nowUs - (this.#begunUs.get(id) ?? this.#nowUs)
-    this.#longestUs.set(task.kind, Math.max(tookUs, this.#longestUs.get(task.kind) ?? 0))
+    const tookUs = this.#nowUs - (this.#attemptStartUs.get(id) ?? this.#nowUs)
+    this.#maxDurationUs.set(task.kind, Math.max(tookUs, this.#maxDurationUs.get(task.kind) ?? 0))
     if (this.#bug !== 'no-rename')
       for (const other of task.attempts) {
         if (other.state !== 'running') continue
         other.state = 'lost'
-        this.#isOver(other)
+        this.#closeAttempt(other)
       }
     if (task.kind === 'cut') table.addMaps(Number(output))
     if (task.kind === 'map') reached(situations.mapDone)
-    // Whoever reduces may wait for it.
-    if (task.kind === 'map') for (const { attempts } of table.of('reduce')) for (const { worker } of attempts) this.#toTell.add(worker)
+    // Notify the reduce workers, which may be waiting for this map output.
+    if (task.kind === 'map')
+      for (const { attempts } of table.tasksOfKind('reduce')) for (const { worker } of attempts) this.#workersToNotify.add(worker)
     if (!table.isOver) return
     reached(situations.jobDone)
-    this.#keeper.emit('job-done', { runs: table.attempts, tasks: table.tasks.length })
-    this.#ended()
+    this.#host.emit('job-done', { runs: table.attempts, tasks: table.tasks.length })
+    this.#onJobEnded()
   }
 
-  /** Nobody waits for it any more, and its worker shall know. */
-  #isOver({ id, worker }: Attempt): void {
-    this.#over.set(worker, [...(this.#over.get(worker) ?? []), id])
-    this.#toTell.add(worker)
+  /** Queues a notice for the worker to cancel or forget this attempt. */
+  #closeAttempt({ id, worker }: TaskAttempt): void {
+    this.#closedAttempts.set(worker, [...(this.#closedAttempts.get(worker) ?? []), id])
+    this.#workersToNotify.add(worker)
   }
 
-  /** The worker that made it does not answer the one that wants it, though both may be heard here. */
-  #isMissing(table: TaskTable, by: EndpointId, id: number): void {
-    const [task, attempt] = table.find(id) ?? []
+  /** Re-executes a map task whose output a reduce worker cannot fetch, even if the coordinator can reach both workers. */
+  #onOutputMissing(table: TaskTable, by: EndpointId, id: number): void {
+    const [task, attempt] = table.findAttempt(id) ?? []
     if (task?.kind !== 'map' || attempt?.state !== 'done' || this.#bug === 'keep-lost-maps') return
     attempt.state = 'lost'
-    this.#isChanged = true
+    this.#isDirty = true
     reached(situations.outputMissing)
-    this.#keeper.emit('output-missing', { task: `${task.kind} ${task.number}`, worker: attempt.worker, by })
+    this.#host.emit('output-missing', { task: `${task.kind} ${task.number}`, worker: attempt.worker, by })
   }
 
-  /** True if tasks have to run again. */
-  #lose(worker: EndpointId, isGone: (life: number) => boolean, why: string): boolean {
-    const table = this.#running
+  /** Marks the attempts of a failed worker as lost. Returns true if tasks must be re-executed. */
+  #loseAttempts(worker: EndpointId, isGone: (life: number) => boolean, why: string): boolean {
+    const table = this.#runningJob
     if (table === null) return false
     if (this.#bug === 'keep-lost-maps') {
       for (const { attempts } of table.tasks)
-        for (const one of attempts) if (one.worker === worker && isGone(one.life) && one.state === 'running') one.state = 'lost'
+        for (const attempt of attempts)
+          if (attempt.worker === worker && isGone(attempt.life) && attempt.state === 'running') attempt.state = 'lost'
       return false
     }
-    const again = table.lose(worker, isGone)
-    if (again.length === 0) return false
-    this.#isChanged = true
-    if (this.#bug === 'rerun-all') for (const { attempts } of table.tasks) for (const one of attempts) one.state = 'lost'
-    const tasks = again.map(({ kind, number }) => `${kind} ${number}`)
-    this.#keeper.emit('tasks-lost', { worker, why, tasks: tasks.slice(0, 8), more: Math.max(0, tasks.length - 8) })
+    const lostTasks = table.loseAttempts(worker, isGone)
+    if (lostTasks.length === 0) return false
+    this.#isDirty = true
+    if (this.#bug === 'rerun-all') for (const { attempts } of table.tasks) for (const attempt of attempts) attempt.state = 'lost'
+    const tasks = lostTasks.map(({ kind, number }) => `${kind} ${number}`)
+    this.#host.emit('tasks-lost', { worker, why, tasks: tasks.slice(0, 8), more: Math.max(0, tasks.length - 8) })
     return true
   }
 
-  // -- what it decides
+  // -- scheduling
 
   decide(): void {
     const { silenceUs } = this.#options.now
-    if (this.#running !== null && this.#nowUs - this.#askedUs > FORGOTTEN * silenceUs) this.#stop()
-    if (this.#running !== null) {
-      for (const id of this.#workers.silent(this.#nowUs, silenceUs))
-        if (this.#lose(id, () => true, 'is silent')) reached(situations.workerSilent)
-      this.#giveTasks(this.#running)
-      this.#tellPeople()
-      if (this.#nowUs - this.#calledUs >= silenceUs / 4) {
-        this.#calledUs = this.#nowUs
-        for (const id of this.#servers) this.#toTell.add(id)
+    if (this.#runningJob !== null && this.#nowUs - this.#lastClientPollUs > CLIENT_TIMEOUT_FACTOR * silenceUs) this.#cancelJob()
+    if (this.#runningJob !== null) {
+      for (const id of this.#workers.expireSilent(this.#nowUs, silenceUs))
+        if (this.#loseAttempts(id, () => true, 'is silent')) reached(situations.workerSilent)
+      this.#assignTasks(this.#runningJob)
+      this.#emitProgress()
+      if (this.#nowUs - this.#lastHeartbeatUs >= silenceUs / 4) {
+        this.#lastHeartbeatUs = this.#nowUs
+        for (const id of this.#servers) this.#workersToNotify.add(id)
       }
     }
-    this.#tellAll()
+    this.#flush()
   }
 
-  #tellPeople(): void {
-    if (this.#nowUs - Math.max(this.#toldUs, this.#beganUs) < PROGRESS_US) return
-    this.#toldUs = this.#nowUs
-    this.#keeper.emit('job-progress', { about: pictureOf(this.status)?.about })
+  #emitProgress(): void {
+    if (this.#nowUs - Math.max(this.#lastProgressUs, this.#jobStartUs) < PROGRESS_INTERVAL_US) return
+    this.#lastProgressUs = this.#nowUs
+    this.#host.emit('job-progress', { about: taskOverviewOf(this.status)?.about })
   }
 
-  #giveTasks(table: TaskTable): void {
-    // The first to answer shall not get all of it: who is there will have said so by then.
+  #assignTasks(table: TaskTable): void {
+    // Wait briefly for all workers to report, so that the first one to reply does not get all the work.
     const isFirst = table.attempts === 0
-    if (isFirst && !this.#workers.areComplete && this.#nowUs - this.#beganUs < this.#options.now.silenceUs / 4) return
-    for (const task of table.ready) {
+    if (isFirst && !this.#workers.haveAllReported && this.#nowUs - this.#jobStartUs < this.#options.now.silenceUs / 4) return
+    for (const task of table.readyTasks) {
       if (task.attempts.some(({ state }) => state === 'running')) continue
-      const worker = this.#workers.freeFor(table, task)
-      if (worker !== null) this.#give(table, task, worker)
+      const worker = this.#workers.pickIdleWorker(table, task)
+      if (worker !== null) this.#assign(table, task, worker)
     }
     if (!this.#options.now.backups) return
-    for (const task of table.ready) {
+    for (const task of table.readyTasks) {
       const running = task.attempts.filter(({ state }) => state === 'running')
       const [only] = running
-      if (only === undefined || running.length > 1 || !this.#isSlow(task.kind, only)) continue
-      const worker = this.#workers.freeFor(table, task)
+      if (only === undefined || running.length > 1 || !this.#isStraggler(task.kind, only)) continue
+      const worker = this.#workers.pickIdleWorker(table, task)
       if (worker === null) continue
-      this.#give(table, task, worker)
+      this.#assign(table, task, worker)
       reached(situations.backupTask)
-      this.#keeper.emit('backup-task', { task: `${task.kind} ${task.number}`, slow: only.worker, worker })
+      this.#host.emit('backup-task', { task: `${task.kind} ${task.number}`, slow: only.worker, worker })
     }
   }
 
-  #isSlow(kind: Kind, { id }: Attempt): boolean {
-    const longestUs = this.#longestUs.get(kind)
-    const sinceUs = this.#nowUs - (this.#begunUs.get(id) ?? this.#beganUs)
-    return longestUs !== undefined && sinceUs > Math.max(SLOW * longestUs, this.#options.now.silenceUs / 4)
+  #isStraggler(kind: TaskKind, { id }: TaskAttempt): boolean {
+    const longestUs = this.#maxDurationUs.get(kind)
+    const sinceUs = this.#nowUs - (this.#attemptStartUs.get(id) ?? this.#jobStartUs)
+    return longestUs !== undefined && sinceUs > Math.max(STRAGGLER_FACTOR * longestUs, this.#options.now.silenceUs / 4)
   }
 
-  #give(table: TaskTable, task: Task, worker: EndpointId): void {
-    const attempt = table.begin(task, worker, this.#workers.lifeOf(worker) ?? 0)
-    this.#begunUs.set(attempt.id, this.#nowUs)
-    this.#isChanged = true
-    this.#toTell.add(worker)
+  #assign(table: TaskTable, task: MapReduceTask, worker: EndpointId): void {
+    const attempt = table.startAttempt(task, worker, this.#workers.incarnationOf(worker) ?? 0)
+    this.#attemptStartUs.set(attempt.id, this.#nowUs)
+    this.#isDirty = true
+    this.#workersToNotify.add(worker)
   }
 
-  /** What was decided is kept first. */
-  #tellAll(): void {
-    if (this.#isChanged) {
-      if (this.#table !== null && !fits(this.#table.write(), MAX_VALUE_BYTES)) this.#isTooLong(this.#table)
-      this.#isChanged = false
-      this.#keeper.keep(this.#table?.write() ?? 'null')
+  /** Persists the task table if it changed, then sends the queued replies and orders. */
+  #flush(): void {
+    if (this.#isDirty) {
+      if (this.#table !== null && !fitsInBytes(this.#table.serialize(), MAX_VALUE_BYTES)) this.#failOversized(this.#table)
+      this.#isDirty = false
+      this.#host.persist(this.#table?.serialize() ?? 'null')
     }
-    for (const { to, message } of this.#answers) this.#keeper.tell(to, message, false)
-    this.#answers = []
-    for (const id of this.#toTell) {
-      const orders = ordersFor(this.#running, id, this.#workers.lifeOf(id), this.#over.get(id) ?? [])
-      const stale = this.#stale.get(id)
-      // A deposed coordinator would take its successor's execution for a stale one, so it must be confirmed as the leader first.
-      const message: ToWorker = { ...orders, retired: stale ?? this.#retired }
-      this.#keeper.tell(id, message, stale !== undefined)
-      this.#stale.delete(id)
-      this.#over.delete(id)
+    for (const { to, message } of this.#clientReplies) this.#host.sendWhenDurable(to, message, false)
+    this.#clientReplies = []
+    for (const id of this.#workersToNotify) {
+      const orders = assignmentsFor(this.#runningJob, id, this.#workers.incarnationOf(id), this.#closedAttempts.get(id) ?? [])
+      const stale = this.#staleExecutions.get(id)
+      // A deposed coordinator would mistake its successor's execution for a stale one, so retiring it needs a leadership check first.
+      const message: MessageToWorker = { ...orders, retired: stale ?? this.#lastEndedExecution }
+      this.#host.sendWhenDurable(id, message, stale !== undefined)
+      this.#staleExecutions.delete(id)
+      this.#closedAttempts.delete(id)
     }
-    this.#toTell.clear()
+    this.#workersToNotify.clear()
   }
 
-  #isTooLong(table: TaskTable): void {
+  #failOversized(table: TaskTable): void {
     table.failure = 'its result is too long for one answer; a job over files can write it to a file'
     for (const task of table.tasks) task.output = null
-    this.#answers = []
-    this.#ended()
+    this.#clientReplies = []
+    this.#onJobEnded()
   }
 
-  /** By how long it took until now; null while nothing is done. */
-  get #leftUs(): number | null {
-    const table = this.#running
-    if (table === null || table.of('map').length === 0) return null
-    const done = table.tasks.filter(isDone).length
-    const ofMine = done - this.#doneBefore
-    return ofMine <= 0 ? null : Math.round(((this.#nowUs - this.#beganUs) / ofMine) * (table.tasks.length - done))
+  /** Estimates the remaining time from the rate so far. Returns null until this process has seen a task complete. */
+  get #remainingUs(): number | null {
+    const table = this.#runningJob
+    if (table === null || table.tasksOfKind('map').length === 0) return null
+    const done = table.tasks.filter(isTaskDone).length
+    const doneSinceStart = done - this.#doneAtStart
+    return doneSinceStart <= 0 ? null : Math.round(((this.#nowUs - this.#jobStartUs) / doneSinceStart) * (table.tasks.length - done))
   }
 }

@@ -1,78 +1,81 @@
-/** Tasks over a few lines, done in the machine itself. That takes no time worth naming, so a task waits for as long as a job takes at this server. */
+/**
+ * The executor for jobs with `lines=`, which runs inside the machine. The real work takes negligible time, so each task is delayed by the
+ * server's `work` setting.
+ */
 import type { Timers } from '../timers.ts'
-import { type Functions, findBuiltIn, Pieces, placeOf, reducePieces } from './functions.ts'
-import type { Order, Terms } from './messages.ts'
-import type { Hands, Outcome } from './worker.ts'
+import { findBuiltInJob, MapOutputBuffer, type MapReduceFunctions, reducePartitionOf, reducePartitions } from './functions.ts'
+import type { JobConfig, TaskAssignment } from './messages.ts'
+import type { TaskExecutor, TaskOutcome } from './worker.ts'
 
-/** So much of a piece goes in one message. */
+/** Maximum bytes of map output in one message. */
 const CHUNK_BYTES = 32_768
 
-export interface InMemoryOptions {
+export interface InMemoryExecutorOptions {
   readonly timers: Timers
   readonly workUs: () => number
   readonly bug: string
 }
 
-export class InMemory implements Hands {
-  readonly #options: InMemoryOptions
-  /** What map tasks made here, by attempt: one piece for each reduce task. */
-  readonly #made = new Map<number, readonly Uint8Array[]>()
-  /** Pieces that were fetched, by the attempt that wants them and by map task. */
-  readonly #taken = new Map<number, Uint8Array[]>()
+export class InMemoryExecutor implements TaskExecutor {
+  readonly #options: InMemoryExecutorOptions
+  /** Map output by attempt id, with one partition per reduce task. */
+  readonly #mapOutputs = new Map<number, readonly Uint8Array[]>()
+  /** Fetched partitions, by reduce attempt id and then by map task. */
+  readonly #fetchedPartitions = new Map<number, Uint8Array[]>()
 
-  constructor(options: InMemoryOptions) {
+  constructor(options: InMemoryExecutorOptions) {
     this.#options = options
   }
 
-  run(terms: Terms, order: Order, done: (outcome: Outcome) => void): () => void {
+  run(terms: JobConfig, order: TaskAssignment, done: (outcome: TaskOutcome) => void): () => void {
     const { timers, workUs } = this.#options
     return timers.after(workUs(), () => {
-      const functions = findBuiltIn(terms.functions)
+      const functions = findBuiltInJob(terms.functions)
       if (functions === undefined) done({ output: null, failure: `there are no functions ${terms.functions}` })
       else done({ output: order.kind === 'map' ? this.#map(functions, terms, order) : this.#reduce(functions, order), failure: null })
     })
   }
 
-  /** Answers how many values travel. */
-  #map(functions: Functions, { reducers, combine }: Terms, { attempt, before, lines }: Order): string {
-    // The known-bad variant is no function: another attempt parts the same pairs in another way.
+  /** Returns the number of values to shuffle. */
+  #map(functions: MapReduceFunctions, { reducers, combine }: JobConfig, { attempt, before, lines }: TaskAssignment): string {
+    // The variant `random-map` is nondeterministic: each attempt partitions the same pairs differently.
     const shift = this.#options.bug === 'random-map' ? before : 0
-    const pieces = new Pieces(reducers, (key) => (placeOf(key, reducers) + shift) % reducers)
-    for (const line of (lines ?? '').split('\n')) for (const [key, value] of functions.map(line)) pieces.add(key, value)
-    const texts = pieces.texts(combine ? functions.reduce : null)
-    this.#made.set(
+    const buffer = new MapOutputBuffer(reducers, (key) => (reducePartitionOf(key, reducers) + shift) % reducers)
+    for (const line of (lines ?? '').split('\n')) for (const [key, value] of functions.map(line)) buffer.add(key, value)
+    const texts = buffer.encodePartitions(combine ? functions.reduce : null)
+    this.#mapOutputs.set(
       attempt,
       texts.map((text) => new TextEncoder().encode(text)),
     )
-    return String(combine ? pieces.keys : pieces.pairs)
+    return String(combine ? buffer.keyCount : buffer.pairCount)
   }
 
-  #reduce(functions: Functions, { attempt }: Order): string {
-    const pieces = (this.#taken.get(attempt) ?? []).map((bytes) => new TextDecoder().decode(bytes))
-    this.#taken.delete(attempt)
-    return reducePieces(functions, pieces)
+  #reduce(functions: MapReduceFunctions, { attempt }: TaskAssignment): string {
+    const partitions = (this.#fetchedPartitions.get(attempt) ?? []).map((bytes) => new TextDecoder().decode(bytes))
+    this.#fetchedPartitions.delete(attempt)
+    return reducePartitions(functions, partitions)
       .map((pair) => `${JSON.stringify(pair)}\n`)
       .join('')
   }
 
-  read(attempt: number, piece: number, at: number, got: (bytes: Uint8Array | null, size: number) => void): void {
-    const bytes = this.#made.get(attempt)?.[piece]
-    got(bytes?.slice(at, at + CHUNK_BYTES) ?? null, bytes?.length ?? 0)
+  readChunk(attempt: number, partition: number, at: number, onChunk: (bytes: Uint8Array | null, size: number) => void): void {
+    const bytes = this.#mapOutputs.get(attempt)?.[partition]
+    onChunk(bytes?.slice(at, at + CHUNK_BYTES) ?? null, bytes?.length ?? 0)
   }
 
-  take(reduce: number, map: number, at: number, bytes: Uint8Array, then: (failure: null) => void): void {
-    const pieces = this.#taken.get(reduce) ?? []
-    this.#taken.set(reduce, pieces)
-    const before = pieces[map]?.subarray(0, at) ?? new Uint8Array(0)
+  storeChunk(reduce: number, map: number, at: number, bytes: Uint8Array, onStored: (failure: null) => void): void {
+    const partitions = this.#fetchedPartitions.get(reduce) ?? []
+    this.#fetchedPartitions.set(reduce, partitions)
+    const before = partitions[map]?.subarray(0, at) ?? new Uint8Array(0)
     const all = new Uint8Array(before.length + bytes.length)
     all.set(before)
     all.set(bytes, before.length)
-    pieces[map] = all
-    then(null)
+    partitions[map] = all
+    onStored(null)
   }
 
-  forget(): void {
-    this.#made.clear()
-    this.#taken.clear()
+  discardJob(): void {
+    this.#mapOutputs.clear()
+    this.#fetchedPartitions.clear()
   }
 }

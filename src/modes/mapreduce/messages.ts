@@ -1,67 +1,80 @@
-/** What clients, the coordinator and workers say to each other about a job of many tasks. */
+/** MapReduce messages between clients, the coordinator and workers, and their parsers. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import { bytes, flag, type Holds, isCount, listOf, maybe, messageParser, name, oneOf, type Shape, text } from '../led/shapes.ts'
-import { type JobSpec, KINDS, type Kind } from './task-table.ts'
+import {
+  booleanField,
+  bytesField,
+  type FieldValidator,
+  isCount,
+  listOf,
+  type MessageSchema,
+  messageParser,
+  nameField,
+  nullable,
+  oneOf,
+  textField,
+} from '../led/shapes.ts'
+import { type JobSpec, TASK_KINDS, type TaskKind } from './task-table.ts'
 
-/** More tasks would not fit in the coordinator's table. */
-export const MOST_MAPS = 200
-export const MOST_REDUCERS = 32
+/** Maximum number of map tasks; more would not fit in the coordinator's task table. */
+export const MAX_MAPS = 200
+export const MAX_REDUCERS = 32
 
-/** Of what a map task made: which attempt has it, and where. */
-export type Source = readonly [attempt: number, worker: EndpointId]
+/** The attempt that completed a map task, and the worker that holds its output. */
+export type MapOutputLocation = readonly [attempt: number, worker: EndpointId]
 
-export interface Order {
+export interface TaskAssignment {
   readonly attempt: number
-  readonly kind: Kind
+  readonly kind: TaskKind
   readonly number: number
-  /** How many attempts at it came before. */
+  /** Number of earlier attempts at this task. */
   readonly before: number
-  /** Of a map task. Null: its lines are in files. */
+  /** A map task's input lines; null if the input is in files. */
   readonly lines: string | null
-  /** Of a reduce task: by map task. Null: that one runs again. */
-  readonly sources: readonly (Source | null)[]
+  /** A reduce task's inputs: the location of each map task's output, or null while that map task is being re-executed. */
+  readonly sources: readonly (MapOutputLocation | null)[]
 }
 
-/** The job as its workers have to know it. Here `request` is the name of the execution, so that two executions never share a file. */
-export type Terms = Omit<JobSpec, 'lines'>
+/** The job's configuration as sent to workers. Here `request` holds the execution id, so that two executions never share a file. */
+export type JobConfig = Omit<JobSpec, 'lines'>
 
-export type ToCoordinator =
-  /** A client asks for a job, and asks again until it hears how that ended. Called as every change that a council is asked for. */
+export type MessageToCoordinator =
+  /** Submits a job; the client repeats it until the job ends. The type is `change`, as for every request to a controller. */
   | { readonly type: 'change'; readonly request: string; readonly attempt: number; readonly f: string; readonly spec: JobSpec }
   | { readonly type: 'drop-job'; readonly request: string }
-  /** A worker says how it is. `missing`: what a map task made, and it could not be fetched. */
+  /** A worker's heartbeat reply. `life` is its incarnation, and `missing` lists map attempts whose output it could not fetch. */
   | {
       readonly type: 'report'
       readonly life: number
       readonly execution: string | null
-      readonly ended: readonly Ended[]
+      readonly ended: readonly AttemptResult[]
       readonly missing: readonly number[]
     }
 
-export interface Ended {
+export interface AttemptResult {
   readonly attempt: number
   readonly output: string | null
-  /** Why the functions cannot do it; null: it is done. */
+  /** The error message, or null if the attempt succeeded. */
   readonly failure: string | null
 }
 
-export type Orders = {
+export type AssignmentsMessage = {
   readonly type: 'orders'
-  readonly terms: Terms | null
-  readonly tasks: readonly Order[]
+  readonly terms: JobConfig | null
+  readonly tasks: readonly TaskAssignment[]
   readonly over: readonly number[]
 }
 
-export type ToWorker =
+export type MessageToWorker =
   /**
-   * Answered by a report. `over`: attempts that nobody waits for any more. Without `terms` there is no job. `retired` names an execution that is over
-   * for good: a worker leaves its execution for no other reason, since orders may be late or come from a deposed coordinator.
+   * The coordinator's heartbeat, answered by a report. `over` lists attempts to cancel or forget, and `terms` is null if no job runs.
+   * `retired` names an execution that has ended for good: a worker drops its execution for no other reason, since orders may be late or
+   * come from a deposed coordinator.
    */
-  | (Orders & { readonly retired: string | null })
-  /** One worker asks another one for a piece of what a map task made, from this byte on. */
+  | (AssignmentsMessage & { readonly retired: string | null })
+  /** Requests partition `piece` of a map attempt's output from another worker, starting at byte `at`. */
   | { readonly type: 'fetch'; readonly execution: string; readonly attempt: number; readonly piece: number; readonly at: number }
-  /** `size`: of the whole piece; null: this worker does not have it. */
+  /** The reply to `fetch`. `size` is that of the whole partition, or null if the worker does not have it. */
   | {
       readonly type: 'piece'
       readonly execution: string
@@ -74,10 +87,10 @@ export type ToWorker =
 
 export type JobState = 'waiting' | 'done' | 'failed'
 
-export interface ToClient {
+export interface JobStatusReply {
   readonly type: 'job-told'
   readonly request: string
-  /** Null while the job waits for another one. */
+  /** The execution id; null while the job is waiting behind another job. */
   readonly execution: string | null
   readonly state: JobState
   readonly why: string
@@ -85,50 +98,67 @@ export interface ToClient {
   readonly counts: Readonly<Record<string, number>>
 }
 
-function object(shape: Shape): Holds {
+function object(schema: MessageSchema): FieldValidator {
   return (value) =>
     typeof value === 'object' &&
     value !== null &&
-    Object.entries(shape).every(([field, holds]) => holds((value as Readonly<Record<string, unknown>>)[field]))
+    Object.entries(schema).every(([field, holds]) => holds((value as Readonly<Record<string, unknown>>)[field]))
 }
 
-const node: Holds = (value) => typeof value === 'string' && isNode(value)
-const source: Holds = (value) => Array.isArray(value) && value.length === 2 && isCount(value[0]) && node(value[1])
-const isReducers: Holds = (value) => isCount(value) && value >= 1 && value <= MOST_REDUCERS
-const TERMS: Shape = { request: name, functions: text, reducers: isReducers, combine: flag, files: maybe(text), out: maybe(text) }
-const ORDER: Shape = {
+const node: FieldValidator = (value) => typeof value === 'string' && isNode(value)
+const source: FieldValidator = (value) => Array.isArray(value) && value.length === 2 && isCount(value[0]) && node(value[1])
+const isReducers: FieldValidator = (value) => isCount(value) && value >= 1 && value <= MAX_REDUCERS
+const JOB_CONFIG_SCHEMA: MessageSchema = {
+  request: nameField,
+  functions: textField,
+  reducers: isReducers,
+  combine: booleanField,
+  files: nullable(textField),
+  out: nullable(textField),
+}
+const ASSIGNMENT_SCHEMA: MessageSchema = {
   attempt: isCount,
-  kind: oneOf(KINDS),
+  kind: oneOf(TASK_KINDS),
   number: isCount,
   before: isCount,
-  lines: maybe(text),
-  sources: listOf(maybe(source), MOST_MAPS),
+  lines: nullable(textField),
+  sources: listOf(nullable(source), MAX_MAPS),
 }
 
-export const parseForCoordinator = messageParser<ToCoordinator>({
-  change: { request: name, attempt: isCount, f: name, spec: object({ ...TERMS, lines: maybe(listOf(text, MOST_MAPS)) }) },
-  'drop-job': { request: name },
+export const parseCoordinatorMessage = messageParser<MessageToCoordinator>({
+  change: {
+    request: nameField,
+    attempt: isCount,
+    f: nameField,
+    spec: object({ ...JOB_CONFIG_SCHEMA, lines: nullable(listOf(textField, MAX_MAPS)) }),
+  },
+  'drop-job': { request: nameField },
   report: {
     life: isCount,
-    execution: maybe(name),
-    ended: listOf(object({ attempt: isCount, output: maybe(text), failure: maybe(text) }), 64),
-    missing: listOf(isCount, MOST_MAPS),
+    execution: nullable(nameField),
+    ended: listOf(object({ attempt: isCount, output: nullable(textField), failure: nullable(textField) }), 64),
+    missing: listOf(isCount, MAX_MAPS),
   },
 })
 
-export const parseForWorker = messageParser<ToWorker>({
-  orders: { terms: maybe(object(TERMS)), tasks: listOf(object(ORDER), 64), over: listOf(isCount, 1_000), retired: maybe(name) },
-  fetch: { execution: name, attempt: isCount, piece: isCount, at: isCount },
-  piece: { execution: name, attempt: isCount, piece: isCount, at: isCount, bytes, size: maybe(isCount) },
+export const parseWorkerMessage = messageParser<MessageToWorker>({
+  orders: {
+    terms: nullable(object(JOB_CONFIG_SCHEMA)),
+    tasks: listOf(object(ASSIGNMENT_SCHEMA), 64),
+    over: listOf(isCount, 1_000),
+    retired: nullable(nameField),
+  },
+  fetch: { execution: nameField, attempt: isCount, piece: isCount, at: isCount },
+  piece: { execution: nameField, attempt: isCount, piece: isCount, at: isCount, bytes: bytesField, size: nullable(isCount) },
 })
 
-export const parseForClient = messageParser<ToClient>({
+export const parseJobStatusReply = messageParser<JobStatusReply>({
   'job-told': {
-    request: name,
-    execution: maybe(name),
+    request: nameField,
+    execution: nullable(nameField),
     state: oneOf(['waiting', 'done', 'failed']),
-    why: text,
-    value: text,
+    why: textField,
+    value: textField,
     counts: object({}),
   },
 })

@@ -1,36 +1,44 @@
-/** What a worker is told to do, from the table. */
+/** Derives a worker's task assignments and the job's result from the task table. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { byKey, type Pair, writeResult } from './functions.ts'
-import type { Order, Orders, Source } from './messages.ts'
-import { type Attempt, doneBy, isDone, type Task, type TaskTable } from './task-table.ts'
+import { compareByKey, formatJobResult, type KeyValuePair } from './functions.ts'
+import type { AssignmentsMessage, MapOutputLocation, TaskAssignment } from './messages.ts'
+import { completedAttemptOf, isTaskDone, type MapReduceTask, type TaskAttempt, type TaskTable } from './task-table.ts'
 
-/** Null: there is no job. `life`: of the worker, as it was heard last. */
-export function ordersFor(table: TaskTable | null, worker: EndpointId, life: number | null, over: readonly number[]): Orders {
+/** `table` is null if no job runs. `incarnation` is the one that the worker last reported. */
+export function assignmentsFor(
+  table: TaskTable | null,
+  worker: EndpointId,
+  incarnation: number | null,
+  over: readonly number[],
+): AssignmentsMessage {
   if (table === null) return { type: 'orders', terms: null, tasks: [], over: [] }
   const { lines: _, ...terms } = { ...table.spec, request: table.execution }
-  const isIts = (one: Attempt): boolean => one.worker === worker && one.life === life && one.state === 'running'
-  const tasks = table.tasks.flatMap((task) => (isDone(task) ? [] : task.attempts.filter(isIts).map((one) => orderOf(table, task, one))))
+  const isRunningOnWorker = (attempt: TaskAttempt): boolean =>
+    attempt.worker === worker && attempt.life === incarnation && attempt.state === 'running'
+  const tasks = table.tasks.flatMap((task) =>
+    isTaskDone(task) ? [] : task.attempts.filter(isRunningOnWorker).map((attempt) => assignmentOf(table, task, attempt)),
+  )
   return { type: 'orders', terms, tasks, over }
 }
 
-function orderOf(table: TaskTable, { kind, number, attempts }: Task, attempt: Attempt): Order {
+function assignmentOf(table: TaskTable, { kind, number, attempts }: MapReduceTask, attempt: TaskAttempt): TaskAssignment {
   const lines = kind === 'map' ? (table.spec.lines?.[number - 1] ?? null) : null
-  const sources = kind === 'reduce' ? table.of('map').map(sourceOf) : []
+  const sources = kind === 'reduce' ? table.tasksOfKind('map').map(outputLocationOf) : []
   return { attempt: attempt.id, kind, number, before: attempts.indexOf(attempt), lines, sources }
 }
 
-function sourceOf(task: Task): Source | null {
-  const done = doneBy(task)
+function outputLocationOf(task: MapReduceTask): MapOutputLocation | null {
+  const done = completedAttemptOf(task)
   return done === null ? null : [done.id, done.worker]
 }
 
-/** What the client hears in the end: what the reduce tasks made, or the file that has it. */
-export function resultOf(table: TaskTable): string {
+/** Returns the job's result for the client: the merged reduce output, or the path of the output file. */
+export function jobResultOf(table: TaskTable): string {
   if (table.spec.out !== null) return table.spec.out
-  const pairs = table.of('reduce').flatMap(({ output }) => readPairs(output ?? ''))
-  return writeResult(pairs.sort(byKey))
+  const pairs = table.tasksOfKind('reduce').flatMap(({ output }) => parsePairs(output ?? ''))
+  return formatJobResult(pairs.sort(compareByKey))
 }
 
-function readPairs(output: string): readonly Pair[] {
-  return output.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as Pair]))
+function parsePairs(output: string): readonly KeyValuePair[] {
+  return output.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as KeyValuePair]))
 }

@@ -1,17 +1,17 @@
-/** The tasks of a job as people see them: who does each one, and which attempts came for nothing. */
-import { alignedLines } from '../../machine/aligned.ts'
+/** Builds and formats the user's overview of a job's tasks: who runs each one, and which attempts were lost. */
+import { alignColumns } from '../../machine/aligned.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber } from '../../machine/ids.ts'
-import type { TaskPicture, TasksPicture } from '../face.ts'
-import type { CoordinatorStatus, TaskRow } from './status.ts'
+import { compareIds } from '../../machine/ids.ts'
+import type { JobProgress, TaskProgress } from '../face.ts'
+import type { CoordinatorStatus, TaskStatus } from './status.ts'
 
-export function pictureOf(status: CoordinatorStatus | null): TasksPicture | null {
+export function taskOverviewOf(status: CoordinatorStatus | null): JobProgress | null {
   if (status === null || status.job === null) return null
-  return { about: aboutOf(status), tasks: status.tasks.map((task) => taskOf(task, status.tasks)) }
+  return { about: formatJobProgress(status), tasks: status.tasks.map((task) => taskOf(task, status.tasks)) }
 }
 
-/** `count: done, 6 runs for 5 tasks` */
-function aboutOf({ job, state, failure, tasks, runs, leftUs }: CoordinatorStatus): string {
+/** Formats a headline such as `count: done, 6 runs for 5 tasks`. */
+function formatJobProgress({ job, state, failure, tasks, runs, leftUs }: CoordinatorStatus): string {
   const done = tasks.filter(({ isDone }) => isDone).length
   if (failure !== null) return `${job}: failed, ${failure}`
   if (state === 'done') return `${job}: done, ${runs} runs for ${tasks.length} tasks`
@@ -19,35 +19,34 @@ function aboutOf({ job, state, failure, tasks, runs, leftUs }: CoordinatorStatus
   return `${job}: ${done} of ${tasks.length} tasks done${left}`
 }
 
-function taskOf({ kind, number, isDone, attempts }: TaskRow, all: readonly TaskRow[]): TaskPicture {
+function taskOf({ kind, number, isDone, attempts }: TaskStatus, all: readonly TaskStatus[]): TaskProgress {
   const isRunning = attempts.some(([, , , state]) => state === 'running')
   return {
     name: `${kind} ${number}`,
     state: isDone ? 'done' : isRunning ? 'runs' : attempts.length > 0 ? 'lost' : 'waits',
     attempts: attempts.map(([, worker, , state]) => [worker, state]),
-    from: kind === 'reduce' && attempts.length > 0 ? holders(all) : [],
+    from: kind === 'reduce' && attempts.length > 0 ? mapOutputHolders(all) : [],
   }
 }
 
-/** Those that have what the maps made. */
-function holders(all: readonly TaskRow[]): readonly EndpointId[] {
-  const made = all.flatMap(({ kind, attempts }) =>
+function mapOutputHolders(all: readonly TaskStatus[]): readonly EndpointId[] {
+  const workers = all.flatMap(({ kind, attempts }) =>
     kind === 'map' ? attempts.flatMap(([, worker, , state]) => (state === 'done' ? [worker] : [])) : [],
   )
-  return [...new Set(made)].sort(byNumber)
+  return [...new Set(workers)].sort(compareIds)
 }
 
-/** `n2 lost, n3` */
-export function attemptsText({ attempts }: TaskPicture): string {
+/** Formats a task's attempts, such as `n2 lost, n3`. */
+export function formatAttempts({ attempts }: TaskProgress): string {
   return attempts.map(([worker, state]) => (state === 'lost' ? `${worker} lost` : worker)).join(', ')
 }
 
-export function linesOf({ about, tasks }: TasksPicture): readonly string[] {
+export function formatTaskOverview({ about, tasks }: JobProgress): readonly string[] {
   const rows = tasks.map((task) => [
     task.name,
     task.state,
-    attemptsText(task) || 'nobody yet',
+    formatAttempts(task) || 'nobody yet',
     task.from.length === 0 ? '' : `from ${task.from.join(' ')}`,
   ])
-  return [about, ...alignedLines([['task', 'state', 'who', ''], ...rows])]
+  return [about, ...alignColumns([['task', 'state', 'who', ''], ...rows])]
 }

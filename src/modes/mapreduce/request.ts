@@ -1,109 +1,108 @@
-/** A client that wants a job of many tasks: it asks the coordinator again and again until it hears how that ended. */
+/** The client side of a MapReduce job: validates its options, then polls the coordinator until the job ends. */
 
 import type { EndpointId, Operation, OperationResult } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import { SECOND } from '../../machine/time.ts'
-import { fits } from '../limits.ts'
+import { fitsInBytes } from '../limits.ts'
 import type { Timers } from '../timers.ts'
-import { builtIn } from './functions.ts'
-import { MOST_MAPS, MOST_REDUCERS, parseForClient, type ToCoordinator } from './messages.ts'
+import { BUILT_IN_JOB_NAMES } from './functions.ts'
+import { MAX_MAPS, MAX_REDUCERS, type MessageToCoordinator, parseJobStatusReply } from './messages.ts'
 import { situations } from './situations.ts'
 import type { JobSpec } from './task-table.ts'
 
-/** All lines of a job stand in the coordinator's table, beside what comes of them. */
-const MOST_BYTES = 16_000
-const USUAL_REDUCERS = 2
-/** Coordinators that all lost their disks found a new group well within this time. */
-const FOUNDING_US = 3 * SECOND
+/** Limit on `lines=`, because the input is stored in the coordinator's task table along with the results. */
+const MAX_INLINE_INPUT_BYTES = 16_000
+const DEFAULT_REDUCERS = 2
+/** Coordinators that have all lost their disks bootstrap a new Raft group well within this time. */
+const REBOOTSTRAP_GRACE_US = 3 * SECOND
 
-export interface RequestOptions {
+export interface JobSubmissionOptions {
   readonly spec: JobSpec
   readonly coordinators: readonly EndpointId[]
   readonly timers: Timers
   readonly silenceUs: () => number
-  send(to: EndpointId, message: ToCoordinator): void
+  send(to: EndpointId, message: MessageToCoordinator): void
   end(result: Omit<OperationResult, 'id' | 'attempts'>): void
 }
 
-const OPTIONS = ['lines', 'files', 'out', 'reducers', 'combine'] as const
+const MAPREDUCE_OPTIONS = ['lines', 'files', 'out', 'reducers', 'combine'] as const
 
-/** Whether an operation wants tasks, and not one server. */
-export function wantsTasks({ options = {} }: Operation): boolean {
-  return OPTIONS.some((name) => options[name] !== undefined)
+export function isMapReduceJob({ options = {} }: Operation): boolean {
+  return MAPREDUCE_OPTIONS.some((name) => options[name] !== undefined)
 }
 
-/** What the job is; or, as a text, why there is no such job. */
-export function readSpec({ key, options = {} }: Operation, request: string): JobSpec | string {
+/** Returns the job's specification, or an error message. */
+export function parseJobSpec({ key, options = {} }: Operation, request: string): JobSpec | string {
   const { lines = null, files = null, out = null } = options
-  const reducers = Number(options.reducers ?? USUAL_REDUCERS)
-  if (reducers > MOST_REDUCERS) return `reducers=${reducers} is too many: ${MOST_REDUCERS} at most`
+  const reducers = Number(options.reducers ?? DEFAULT_REDUCERS)
+  if (reducers > MAX_REDUCERS) return `reducers=${reducers} is too many: ${MAX_REDUCERS} at most`
   if (lines !== null && files !== null) return 'a job takes lines= or files=, not both'
-  const terms = { request, functions: key, reducers, combine: options.combine === 'on', files, out }
+  const config = { request, functions: key, reducers, combine: options.combine === 'on', files, out }
   if (lines === null && files === null) return 'say what the job reads: lines="aba abc cd", or files= with a file or a folder'
   if (out !== null && files === null) return 'out= is for a job over files; the result of lines= is the answer'
   if (files !== null && out === null) return 'say where the result goes: out=result.txt'
-  if (lines === null) return { ...terms, lines: null }
-  if (!builtIn.includes(key))
-    return `there is no job ${key} for lines: take ${builtIn.join(' or ')}; your own functions need files= and out=`
-  if (!fits(lines, MOST_BYTES)) return `lines= takes ${MOST_BYTES} bytes at most`
+  if (lines === null) return { ...config, lines: null }
+  if (!BUILT_IN_JOB_NAMES.includes(key))
+    return `there is no job ${key} for lines: take ${BUILT_IN_JOB_NAMES.join(' or ')}; your own functions need files= and out=`
+  if (!fitsInBytes(lines, MAX_INLINE_INPUT_BYTES)) return `lines= takes ${MAX_INLINE_INPUT_BYTES} bytes at most`
   const words = lines.split(/\s+/).filter((line) => line !== '')
   if (words.length === 0) return 'lines= is empty: write lines="aba abc cd", and each word is a line'
-  return { ...terms, lines: dealt(words) }
+  return { ...config, lines: splitLines(words) }
 }
 
-/** A map task for each line, while there are not too many. */
-function dealt(lines: readonly string[]): readonly string[] {
-  const each = Math.ceil(lines.length / MOST_MAPS)
-  return Array.from({ length: Math.ceil(lines.length / each) }, (_, i) => lines.slice(i * each, (i + 1) * each).join('\n'))
+/** Assigns one line to each map task, or several if that would exceed the maximum number of map tasks. */
+function splitLines(lines: readonly string[]): readonly string[] {
+  const linesPerTask = Math.ceil(lines.length / MAX_MAPS)
+  return Array.from({ length: Math.ceil(lines.length / linesPerTask) }, (_, i) =>
+    lines.slice(i * linesPerTask, (i + 1) * linesPerTask).join('\n'),
+  )
 }
 
-export class Request {
-  readonly #options: RequestOptions
-  #turn = 0
-  #heardUs: number
-  #callOff: () => void = () => undefined
+export class JobSubmission {
+  readonly #options: JobSubmissionOptions
+  #coordinatorIndex = 0
+  #lastReplyUs: number
+  #cancelTimer: () => void = () => undefined
   #isOver = false
-  /** The execution that it heard of first, and whether there was another one since. */
+  /** The first execution id seen. A different one later means that the job was restarted. */
   #execution: string | null = null
   #wasRestarted = false
-  /** Coordinators that say that they lost their disks, and since when each says so. */
-  readonly #lostUs = new Map<EndpointId, number>()
+  readonly #diskLostSinceUs = new Map<EndpointId, number>()
   attempts = 0
 
-  constructor(options: RequestOptions) {
+  constructor(options: JobSubmissionOptions) {
     this.#options = options
-    this.#heardUs = options.timers.nowUs
-    this.#ask()
+    this.#lastReplyUs = options.timers.nowUs
+    this.#poll()
   }
 
-  /** Nobody waits any more. */
-  drop(): void {
+  cancel(): void {
     const { coordinators, spec, send } = this.#options
-    this.#callOff()
+    this.#cancelTimer()
     if (this.#isOver) return
     for (const to of coordinators) send(to, { type: 'drop-job', request: spec.request })
   }
 
-  #ask(): void {
+  #poll(): void {
     const { coordinators, timers, silenceUs, spec, send } = this.#options
-    if (timers.nowUs - this.#heardUs >= silenceUs()) this.#next()
-    const to = coordinators[this.#turn % coordinators.length] ?? ''
+    if (timers.nowUs - this.#lastReplyUs >= silenceUs()) this.#tryNextCoordinator()
+    const to = coordinators[this.#coordinatorIndex % coordinators.length] ?? ''
     send(to, { type: 'change', request: spec.request, attempt: ++this.attempts, f: 'job', spec })
-    this.#callOff = timers.after(silenceUs() / 4, () => this.#ask())
+    this.#cancelTimer = timers.after(silenceUs() / 4, () => this.#poll())
   }
 
-  #next(): void {
-    this.#turn++
-    this.#heardUs = this.#options.timers.nowUs
+  #tryNextCoordinator(): void {
+    this.#coordinatorIndex++
+    this.#lastReplyUs = this.#options.timers.nowUs
   }
 
-  /** A Raft group of which a majority lost its disks elects nobody again, so waiting would not help. */
-  #refused(by: EndpointId, hasLostDisk: boolean): void {
+  /** Tries the next coordinator. Fails the job if a majority has lost its disks, because such a Raft group can never elect a leader. */
+  #onRefusal(by: EndpointId, hasLostDisk: boolean): void {
     const { coordinators, timers, end } = this.#options
-    this.#next()
-    if (!hasLostDisk) this.#lostUs.delete(by)
-    else if (!this.#lostUs.has(by)) this.#lostUs.set(by, timers.nowUs)
-    const lost = coordinators.filter((id) => timers.nowUs - (this.#lostUs.get(id) ?? timers.nowUs) >= FOUNDING_US)
+    this.#tryNextCoordinator()
+    if (!hasLostDisk) this.#diskLostSinceUs.delete(by)
+    else if (!this.#diskLostSinceUs.has(by)) this.#diskLostSinceUs.set(by, timers.nowUs)
+    const lost = coordinators.filter((id) => timers.nowUs - (this.#diskLostSinceUs.get(id) ?? timers.nowUs) >= REBOOTSTRAP_GRACE_US)
     if (!hasLostDisk || 2 * lost.length <= coordinators.length) return
     const why = `${lost.join(' and ')} lost their disks, so no coordinator can be elected: wipe and restart all of ${coordinators.join(' ')}`
     end({ outcome: 'fail', code: 'failed', why })
@@ -111,27 +110,27 @@ export class Request {
 
   receive(from: EndpointId, raw: unknown): void {
     const { coordinators, spec, timers, end } = this.#options
-    if (from !== coordinators[this.#turn % coordinators.length]) return
-    const told = parseForClient(raw)
-    if (told === null) {
-      // One that does not decide says so; another one may.
+    if (from !== coordinators[this.#coordinatorIndex % coordinators.length]) return
+    const reply = parseJobStatusReply(raw)
+    if (reply === null) {
+      // A coordinator that is not the leader sends a refusal.
       const { request, lostDisk } = (raw ?? {}) as Readonly<Record<string, unknown>>
-      if (request === spec.request) this.#refused(from, lostDisk === true)
+      if (request === spec.request) this.#onRefusal(from, lostDisk === true)
       return
     }
-    if (told.request !== spec.request) return
-    this.#heardUs = timers.nowUs
-    this.#lostUs.clear()
-    this.#execution ??= told.execution
-    if (told.execution !== null && told.execution !== this.#execution) {
+    if (reply.request !== spec.request) return
+    this.#lastReplyUs = timers.nowUs
+    this.#diskLostSinceUs.clear()
+    this.#execution ??= reply.execution
+    if (reply.execution !== null && reply.execution !== this.#execution) {
       reached(situations.jobRestarted)
       this.#wasRestarted = true
     }
-    if (told.state === 'waiting') return
+    if (reply.state === 'waiting') return
     this.#isOver = true
-    const { runs = 0, tasks = 0 } = told.counts
-    const why = this.#wasRestarted ? `the coordinator lost this job and started it again; then: ${told.why}` : told.why
-    if (told.state === 'failed') end({ outcome: 'fail', code: 'failed', why, node: from })
-    else end({ outcome: 'ok', value: told.value, node: from, note: `${tasks} tasks, ${runs} runs`, facts: told.counts })
+    const { runs = 0, tasks = 0 } = reply.counts
+    const why = this.#wasRestarted ? `the coordinator lost this job and started it again; then: ${reply.why}` : reply.why
+    if (reply.state === 'failed') end({ outcome: 'fail', code: 'failed', why, node: from })
+    else end({ outcome: 'ok', value: reply.value, node: from, note: `${tasks} tasks, ${runs} runs`, facts: reply.counts })
   }
 }

@@ -1,4 +1,4 @@
-/** The rare situations that the coordinator and the workers of MapReduce handle. */
+/** Coverage points for the rare situations that the MapReduce coordinator and workers handle. */
 import { declareSituations } from '../../machine/situations.ts'
 
 export const situations = declareSituations('mapreduce', {

@@ -1,34 +1,33 @@
-/** What the coordinator says of its job, for screens, commands and checks. */
-import { doneBy, type Kind, type TaskTable, type WrittenAttempt } from './task-table.ts'
+/** The coordinator's status, as read by screens, commands and checks. */
+import { completedAttemptOf, type StoredAttempt, type TaskKind, type TaskTable } from './task-table.ts'
 
-export interface TaskRow {
-  readonly kind: Kind
+export interface TaskStatus {
+  readonly kind: TaskKind
   readonly number: number
   readonly isDone: boolean
-  readonly attempts: readonly WrittenAttempt[]
+  readonly attempts: readonly StoredAttempt[]
 }
 
 export interface CoordinatorStatus {
   readonly role: 'coordinator' | 'standby'
-  /** `count`; null: there was no job yet. */
+  /** The job's name, such as `count`; null before the first job. */
   readonly job: string | null
-  /** The name that its client gave it. */
+  /** The client's request id. */
   readonly request: string | null
-  /** The name of this run of it. */
   readonly execution: string | null
-  readonly state: 'idle' | Kind | 'done' | 'failed'
+  readonly state: 'idle' | TaskKind | 'done' | 'failed'
   readonly failure: string | null
-  readonly tasks: readonly TaskRow[]
-  /** How many attempts there were. */
+  readonly tasks: readonly TaskStatus[]
+  /** Total number of task attempts. */
   readonly runs: number
-  /** Values that went from map to reduce tasks. */
+  /** Number of values shuffled from map to reduce tasks. */
   readonly pairs: number
-  /** How long the rest will take, by what is done; null while nobody can say. */
+  /** Estimated remaining time; null if there is no estimate yet. */
   readonly leftUs: number | null
 }
 
-export function statusOf(role: CoordinatorStatus['role'], table: TaskTable | null, leftUs: number | null): CoordinatorStatus {
-  const none = {
+export function coordinatorStatusOf(role: CoordinatorStatus['role'], table: TaskTable | null, leftUs: number | null): CoordinatorStatus {
+  const idle = {
     role,
     job: null,
     request: null,
@@ -40,9 +39,9 @@ export function statusOf(role: CoordinatorStatus['role'], table: TaskTable | nul
     pairs: 0,
     leftUs,
   } as const
-  if (table === null) return none
+  if (table === null) return idle
   const attempts = table.tasks.flatMap((task) => task.attempts)
-  const state = table.failure !== null ? 'failed' : (table.ready[0]?.kind ?? 'done')
+  const state = table.failure !== null ? 'failed' : (table.readyTasks[0]?.kind ?? 'done')
   return {
     role,
     job: table.spec.functions,
@@ -53,15 +52,15 @@ export function statusOf(role: CoordinatorStatus['role'], table: TaskTable | nul
     tasks: table.tasks.map((task) => ({
       kind: task.kind,
       number: task.number,
-      isDone: doneBy(task) !== null,
+      isDone: completedAttemptOf(task) !== null,
       attempts: task.attempts.map(({ id, worker, life, state }) => [id, worker, life, state]),
     })),
     runs: attempts.length,
-    pairs: table.of('map').reduce((sum, { output }) => sum + Number(output ?? 0), 0),
+    pairs: table.tasksOfKind('map').reduce((sum, { output }) => sum + Number(output ?? 0), 0),
     leftUs,
   }
 }
 
-export function readCoordinator(status: unknown): CoordinatorStatus | null {
+export function asCoordinatorStatus(status: unknown): CoordinatorStatus | null {
   return typeof status === 'object' && status !== null && 'runs' in status && 'tasks' in status ? (status as CoordinatorStatus) : null
 }

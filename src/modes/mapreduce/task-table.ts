@@ -1,65 +1,67 @@
 /**
- * The coordinator's table of one job: its tasks, and each attempt at one. What a map task made stays with the worker that made it, and is lost with
- * that worker. What any other task made is in the store that all share, and stays.
+ * The coordinator's persistent record of one job: its tasks and their attempts. Map output is local to its worker and lost with it; the
+ * output of other tasks is in shared storage and survives.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 
-/** In this order: a task may begin once all tasks of the kinds before it are done. `cut` and `join` are only there for a job over files. */
-export const KINDS = ['cut', 'map', 'reduce', 'join'] as const
-export type Kind = (typeof KINDS)[number]
+/**
+ * The phases of a job, in order: a task may start once all earlier phases are done. `cut` (split the input) and `join` (merge the output)
+ * exist only in jobs over files.
+ */
+export const TASK_KINDS = ['cut', 'map', 'reduce', 'join'] as const
+export type TaskKind = (typeof TASK_KINDS)[number]
 
-export interface Attempt {
-  /** Counted through one execution of the job, from 1. */
+export interface TaskAttempt {
+  /** The attempt's number within the execution, from 1. */
   readonly id: number
   readonly worker: EndpointId
-  /** Which of its lives: a restart loses what the one before had. */
+  /** The worker's incarnation. A restart loses the previous incarnation's map output. */
   readonly life: number
   state: 'running' | 'done' | 'lost'
 }
 
-export interface Task {
-  readonly kind: Kind
-  /** Among those of its kind, from 1. */
+export interface MapReduceTask {
+  readonly kind: TaskKind
+  /** The task's number among those of its kind, from 1. */
   readonly number: number
-  readonly attempts: Attempt[]
-  /** What it made, where that is small enough to stand in the table. */
+  readonly attempts: TaskAttempt[]
+  /** The task's output if it is small, or else a count (of splits, values or keys). */
   output: string | null
 }
 
 export interface JobSpec {
-  /** The name that its client gave it: one that asks again means the same job. */
+  /** The client's request id, which makes resubmission idempotent. */
   readonly request: string
-  /** `count`, or the path of a file with `map` and `reduce`. */
+  /** A built-in job such as `count`, or the path of a file with `map` and `reduce`. */
   readonly functions: string
   readonly reducers: number
-  /** A map task reduces its own pairs before they travel. */
+  /** Whether map tasks run reduce as a combiner before the shuffle. */
   readonly combine: boolean
-  /** For each map task its lines; null: the lines are in files. */
+  /** The input of each map task; null if the input is in files. */
   readonly lines: readonly string[] | null
   readonly files: string | null
   readonly out: string | null
 }
 
-export type WrittenAttempt = readonly [id: number, worker: EndpointId, life: number, state: Attempt['state']]
-type WrittenTask = readonly [kind: Kind, number: number, attempts: readonly WrittenAttempt[], output: string | null]
+export type StoredAttempt = readonly [id: number, worker: EndpointId, life: number, state: TaskAttempt['state']]
+type StoredTask = readonly [kind: TaskKind, number: number, attempts: readonly StoredAttempt[], output: string | null]
 
-interface Written {
+interface StoredTaskTable {
   readonly spec: JobSpec
-  /** Absent in tables of earlier versions. */
+  /** The execution id, which is absent in tables stored by earlier versions. */
   readonly execution?: string
   readonly failure: string | null
-  readonly tasks: readonly WrittenTask[]
+  readonly tasks: readonly StoredTask[]
 }
 
 export class TaskTable {
   readonly spec: JobSpec
   /**
-   * Names this run of the job. A coordinator that no longer knows a job starts it again with attempt 1, so an attempt number means something only
-   * together with this name, which is never used twice.
+   * The unique id of this run of the job. A coordinator that has lost a job restarts it with attempt 1, so an attempt number is meaningful
+   * only together with this id.
    */
   readonly execution: string
-  readonly tasks: Task[] = []
-  /** Why it cannot be done; null while it can. */
+  readonly tasks: MapReduceTask[] = []
   failure: string | null = null
 
   constructor(spec: JobSpec, execution = spec.request) {
@@ -69,14 +71,14 @@ export class TaskTable {
     else this.addMaps(spec.lines.length)
   }
 
-  /** With what comes after them. */
+  /** Adds the map tasks and the tasks of all later phases. */
   addMaps(maps: number): void {
     this.#add('map', maps)
     this.#add('reduce', this.spec.reducers)
     if (this.spec.lines === null) this.#add('join', 1)
   }
 
-  #add(kind: Kind, count: number): void {
+  #add(kind: TaskKind, count: number): void {
     for (let number = 1; number <= count; number++) this.tasks.push({ kind, number, attempts: [], output: null })
   }
 
@@ -84,25 +86,27 @@ export class TaskTable {
     return this.tasks.reduce((sum, { attempts }) => sum + attempts.length, 0)
   }
 
-  of(kind: Kind): readonly Task[] {
+  tasksOfKind(kind: TaskKind): readonly MapReduceTask[] {
     return this.tasks.filter((task) => task.kind === kind)
   }
 
   get isDone(): boolean {
-    return this.tasks.every(isDone)
+    return this.tasks.every(isTaskDone)
   }
 
   get isOver(): boolean {
     return this.isDone || this.failure !== null
   }
 
-  /** The kinds of which a task may run now. Maps may have to run again while reduces wait for them. */
-  get ready(): readonly Task[] {
-    const first = this.tasks.find((task) => !isDone(task))
-    return first === undefined ? [] : this.tasks.filter((task) => task.kind === first.kind && !isDone(task))
+  /**
+   * The unfinished tasks of the earliest unfinished phase. This can go back to map tasks while reduce tasks wait for their re-execution.
+   */
+  get readyTasks(): readonly MapReduceTask[] {
+    const first = this.tasks.find((task) => !isTaskDone(task))
+    return first === undefined ? [] : this.tasks.filter((task) => task.kind === first.kind && !isTaskDone(task))
   }
 
-  find(attempt: number): readonly [Task, Attempt] | null {
+  findAttempt(attempt: number): readonly [MapReduceTask, TaskAttempt] | null {
     for (const task of this.tasks) {
       const found = task.attempts.find(({ id }) => id === attempt)
       if (found !== undefined) return [task, found]
@@ -110,24 +114,24 @@ export class TaskTable {
     return null
   }
 
-  begin(task: Task, worker: EndpointId, life: number): Attempt {
-    const attempt: Attempt = { id: this.attempts + 1, worker, life, state: 'running' }
+  startAttempt(task: MapReduceTask, worker: EndpointId, life: number): TaskAttempt {
+    const attempt: TaskAttempt = { id: this.attempts + 1, worker, life, state: 'running' }
     task.attempts.push(attempt)
     return attempt
   }
 
-  /** The first attempt that ends makes the task done; the others came for nothing. */
-  finish(task: Task, attempt: Attempt, output: string | null): boolean {
-    if (isDone(task)) return false
+  /** The first attempt to finish completes the task. Returns false for any later one. */
+  completeAttempt(task: MapReduceTask, attempt: TaskAttempt, output: string | null): boolean {
+    if (isTaskDone(task)) return false
     attempt.state = 'done'
     task.output = output
     return true
   }
 
-  /** What this worker does, and the maps that it has done: nobody can fetch them any more. Answers the tasks that have to run again. */
-  lose(worker: EndpointId, isGone: (life: number) => boolean): readonly Task[] {
+  /** Marks a worker's running attempts and its completed, still needed map attempts as lost. Returns the tasks to re-execute. */
+  loseAttempts(worker: EndpointId, isGone: (life: number) => boolean): readonly MapReduceTask[] {
     return this.tasks.filter((task) => {
-      const before = isDone(task)
+      const wasDone = isTaskDone(task)
       let hasLost = false
       for (const attempt of task.attempts) {
         if (attempt.worker !== worker || !isGone(attempt.life) || attempt.state === 'lost') continue
@@ -135,19 +139,18 @@ export class TaskTable {
         attempt.state = 'lost'
         hasLost = true
       }
-      return hasLost && (before || !task.attempts.some(({ state }) => state === 'running'))
+      return hasLost && (wasDone || !task.attempts.some(({ state }) => state === 'running'))
     })
   }
 
-  /** Once all reduces are done nobody wants what the maps made. */
   get needsMaps(): boolean {
-    return this.of('reduce').some((task) => !isDone(task))
+    return this.tasksOfKind('reduce').some((task) => !isTaskDone(task))
   }
 
-  write(): string {
+  serialize(): string {
     const { spec, execution, failure } = this
     const tasks = this.tasks.map(
-      ({ kind, number, attempts, output }): WrittenTask => [
+      ({ kind, number, attempts, output }): StoredTask => [
         kind,
         number,
         attempts.map(({ id, worker, life, state }) => [id, worker, life, state]),
@@ -157,26 +160,26 @@ export class TaskTable {
     return JSON.stringify({ spec, execution, failure, tasks })
   }
 
-  /** What `write` made; null for null. */
-  static read(text: string | null): TaskTable | null {
-    const written = text === null ? null : (JSON.parse(text) as Written | null)
-    if (written === null) return null
-    const { spec, execution, failure, tasks } = written
+  /** The inverse of `serialize`. Returns null if no table is stored. */
+  static deserialize(text: string | null): TaskTable | null {
+    const stored = text === null ? null : (JSON.parse(text) as StoredTaskTable | null)
+    if (stored === null) return null
+    const { spec, execution, failure, tasks } = stored
     const table = new TaskTable(spec, execution)
     table.failure = failure
     table.tasks.length = 0
     for (const [kind, number, attempts, output] of tasks) {
-      const all = attempts.map(([id, worker, life, state]): Attempt => ({ id, worker, life, state }))
+      const all = attempts.map(([id, worker, life, state]): TaskAttempt => ({ id, worker, life, state }))
       table.tasks.push({ kind, number, attempts: all, output })
     }
     return table
   }
 }
 
-export function isDone({ attempts }: Task): boolean {
+export function isTaskDone({ attempts }: MapReduceTask): boolean {
   return attempts.some(({ state }) => state === 'done')
 }
 
-export function doneBy({ attempts }: Task): Attempt | null {
+export function completedAttemptOf({ attempts }: MapReduceTask): TaskAttempt | null {
   return attempts.find(({ state }) => state === 'done') ?? null
 }

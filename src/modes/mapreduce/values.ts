@@ -1,4 +1,7 @@
-/** Keys and values of a job as text. `JSON.stringify` alone would silently turn NaN into null and a Set into {}; here they are errors. */
+/**
+ * Encodes a job's keys and values as text. `JSON.stringify` alone would silently turn NaN into null and a Set into {}; here they are
+ * errors.
+ */
 
 /** A function of the job returned something unusable. The message continues "map returned …" or "reduce returned …". */
 export class BadOutput extends Error {}
@@ -11,9 +14,8 @@ export function typeTag(value: unknown): string {
   return Object.prototype.toString.call(value).slice(8, -1)
 }
 
-/** A short phrase for an error message. */
-export function describe(value: unknown): string {
-  if (typeof value === 'string') return `the text ${preview(value)}`
+export function describeValue(value: unknown): string {
+  if (typeof value === 'string') return `the text ${previewText(value)}`
   if (typeof value === 'bigint') return 'a BigInt'
   if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`
   if (typeof value !== 'object' || value === null) return String(value)
@@ -22,19 +24,19 @@ export function describe(value: unknown): string {
   return tag === 'Object' ? 'an object' : `${/^[AEIO]/.test(tag) ? 'an' : 'a'} ${tag}`
 }
 
-export function preview(text: string): string {
+export function previewText(text: string): string {
   return JSON.stringify(text.length > PREVIEW_CHARACTERS ? `${text.slice(0, PREVIEW_CHARACTERS)}…` : text)
 }
 
-/** Numbers and booleans have one obvious text. Other keys would collapse into `[object Object]` or `undefined`. */
+/** Accepts strings, numbers and booleans as keys. Other keys would collapse into `[object Object]` or `undefined`. */
 export function encodeKey(key: unknown): string {
   if (typeof key === 'string') return key
   if (Number.isFinite(key) || typeof key === 'bigint' || typeof key === 'boolean') return String(key)
   const hint = typeof key === 'object' && key !== null ? '; JSON.stringify(key) makes one' : ''
-  throw new BadOutput(`${describe(key)} as a key. Keys are texts${hint}`)
+  throw new BadOutput(`${describeValue(key)} as a key. Keys are texts${hint}`)
 }
 
-/** The JSON of a value that reduce will read back. */
+/** Encodes an intermediate value as JSON, for reduce to read back. */
 export function encodeValue(value: unknown): string {
   return Number.isFinite(value) ? String(value) : encode(value, false, [])
 }
@@ -44,20 +46,20 @@ export function decodeValues(values: readonly string[]): unknown[] {
 }
 
 /**
- * A final result as it stands in the output: a text as it is, anything else as JSON. No function reads it back, so it may also hold a BigInt (its
- * digits), a Set or an iterator (a list) and a Map (an object).
+ * Encodes a final result for the output file: a string as it is, anything else as JSON. It is never read back, so it may also hold a BigInt
+ * (written as digits), a Set or an iterator (as a list) and a Map (as an object).
  */
 export function encodeResult(value: unknown): string {
-  return typeof value === 'string' ? field(value, /[\n\r]/) : encode(value, true, [])
+  return typeof value === 'string' ? quoteIfNeeded(value, /[\n\r]/) : encode(value, true, [])
 }
 
-/** A line of the output. `result` comes from `encodeResult`, and may hold tabs, which make further columns. */
-export function resultLine(key: string, result: string): string {
-  return `${field(key, /[\t\n\r]/)}\t${result}\n`
+/** Formats a line of the output file. `result` comes from `encodeResult`, and may hold tabs, which add columns. */
+export function formatResultLine(key: string, result: string): string {
+  return `${quoteIfNeeded(key, /[\t\n\r]/)}\t${result}\n`
 }
 
 /** A text that would break its line or column is written as a JSON string. */
-function field(text: string, separators: RegExp): string {
+function quoteIfNeeded(text: string, separators: RegExp): string {
   return needsQuotes(text, separators) ? JSON.stringify(text) : text
 }
 
@@ -93,10 +95,10 @@ function encode(value: unknown, isFinal: boolean, parents: object[]): string {
     if (json !== null) return json
   }
   const hint = HINTS[typeTag(value)] ?? 'Use texts, numbers, lists and plain objects'
-  throw new BadOutput(`${describe(value)} ${parents.length === 0 ? 'as' : 'inside'} a value, which JSON cannot write. ${hint}`)
+  throw new BadOutput(`${describeValue(value)} ${parents.length === 0 ? 'as' : 'inside'} a value, which JSON cannot write. ${hint}`)
 }
 
-/** Null: JSON has no form for this kind of object. */
+/** Returns null if JSON cannot represent this kind of object. */
 function encodeObject(value: object, isFinal: boolean, parents: object[]): string | null {
   const tag = typeTag(value)
   if (tag === 'Date' && Number.isNaN(Number(value))) throw new BadOutput('an invalid Date. Check the text that it is made from')

@@ -1,54 +1,54 @@
-/** How the lab sees jobs in tasks: subjects of `expect`, the command `tasks`, the coordinator's row, and what the events say. */
+/** Presents MapReduce to the lab: `expect` subjects, the `tasks` command, the coordinator's status row and event descriptions. */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Face, TaskPicture } from '../face.ts'
-import type { ClusterPort, KeySubjectSpec, ModeCommandSpec, NodeView, StatusFact, SubjectSpec } from '../mode.ts'
-import { linesOf, pictureOf } from './picture.ts'
-import { type CoordinatorStatus, readCoordinator } from './status.ts'
+import type { NodeStatusRow, TaskProgress } from '../face.ts'
+import type { ClusterInspector, KeySubjectSpec, NodeView, StatusFact, SubjectSpec, ViewCommandSpec } from '../mode.ts'
+import { formatTaskOverview, taskOverviewOf } from './picture.ts'
+import { asCoordinatorStatus, type CoordinatorStatus } from './status.ts'
 
-/** Of several, the one that decides; of those that do not, any knows the table as it was kept last. */
-export function deciding(all: readonly NodeView[]): CoordinatorStatus | null {
-  const known = all.flatMap(({ state, status }) => (state === 'live' ? (readCoordinator(status) ?? []) : []))
-  return known.find(({ role }) => role === 'coordinator') ?? known.toSorted((a, b) => b.runs - a.runs)[0] ?? null
+/** Returns the status of the active coordinator, or else that of the standby with the most attempts in its table. */
+export function bestCoordinatorStatus(all: readonly NodeView[]): CoordinatorStatus | null {
+  const statuses = all.flatMap(({ state, status }) => (state === 'live' ? (asCoordinatorStatus(status) ?? []) : []))
+  return statuses.find(({ role }) => role === 'coordinator') ?? statuses.toSorted((a, b) => b.runs - a.runs)[0] ?? null
 }
 
-function ofJob(name: string, help: string, read: (status: CoordinatorStatus) => number | string): SubjectSpec {
+function jobSubject(name: string, help: string, read: (status: CoordinatorStatus) => number | string): SubjectSpec {
   return {
-    ...{ name, args: 'none', help, aside: true, ofHelpers: true },
+    ...{ name, args: 'none', help, hiddenInTable: true, includesHelpers: true },
     read: (nodes) => {
-      const status = deciding(nodes)
+      const status = bestCoordinatorStatus(nodes)
       return status === null || status.job === null ? null : read(status)
     },
   }
 }
 
-function doneOf(status: CoordinatorStatus, kind: string): number {
+function countDone(status: CoordinatorStatus, kind: string): number {
   return status.tasks.filter((task) => task.kind === kind && task.isDone).length
 }
 
 export const subjects: readonly SubjectSpec[] = [
   {
-    ...{ name: 'coordinator', args: 'none', help: 'the process that gives out the tasks now', aside: true, ofHelpers: true },
-    read: (nodes) => nodes.find(({ state, status }) => state === 'live' && readCoordinator(status)?.role === 'coordinator')?.id ?? null,
+    ...{ name: 'coordinator', args: 'none', help: 'the process that gives out the tasks now', hiddenInTable: true, includesHelpers: true },
+    read: (nodes) => nodes.find(({ state, status }) => state === 'live' && asCoordinatorStatus(status)?.role === 'coordinator')?.id ?? null,
   },
-  ofJob('runs', 'how often a task of the last job was begun', ({ runs }) => runs),
-  ofJob('maps-done', 'how many map tasks of the last job are done', (status) => doneOf(status, 'map')),
-  ofJob('reduces-done', 'how many reduce tasks of the last job are done', (status) => doneOf(status, 'reduce')),
-  ofJob('pairs', 'how many pairs went from map to reduce tasks in the last job', ({ pairs }) => pairs),
+  jobSubject('runs', 'how often a task of the last job was begun', ({ runs }) => runs),
+  jobSubject('maps-done', 'how many map tasks of the last job are done', (status) => countDone(status, 'map')),
+  jobSubject('reduces-done', 'how many reduce tasks of the last job are done', (status) => countDone(status, 'reduce')),
+  jobSubject('pairs', 'how many pairs went from map to reduce tasks in the last job', ({ pairs }) => pairs),
 ]
 
-async function ask(port: ClusterPort, coordinators: readonly EndpointId[]): Promise<CoordinatorStatus | null> {
+async function fetchCoordinatorStatus(port: ClusterInspector, coordinators: readonly EndpointId[]): Promise<CoordinatorStatus | null> {
   const statuses = await Promise.all(coordinators.map((id) => port.inspect(id, { what: 'status' })))
   const views = statuses.map((status, i): NodeView => ({ id: coordinators[i] ?? '', state: 'live', status, statusAgeMs: 0 }))
-  return deciding(views)
+  return bestCoordinatorStatus(views)
 }
 
-export function keySubjects(coordinators: (port: ClusterPort) => readonly EndpointId[]): readonly KeySubjectSpec[] {
+export function keySubjects(coordinators: (port: ClusterInspector) => readonly EndpointId[]): readonly KeySubjectSpec[] {
   return [
     {
       name: 'worker',
       help: 'who does this task of the last job, or has done it: worker(map1), worker(reduce2)',
       read: async (port, key) => {
-        const status = await ask(port, coordinators(port))
+        const status = await fetchCoordinatorStatus(port, coordinators(port))
         const task = status?.tasks.find(({ kind, number }) => `${kind}${number}` === key)
         const [, worker] = task?.attempts.findLast(([, , , state]) => state !== 'lost') ?? []
         return worker ?? null
@@ -57,7 +57,7 @@ export function keySubjects(coordinators: (port: ClusterPort) => readonly Endpoi
   ]
 }
 
-export function commands(coordinators: (port: ClusterPort) => readonly EndpointId[]): readonly ModeCommandSpec[] {
+export function commands(coordinators: (port: ClusterInspector) => readonly EndpointId[]): readonly ViewCommandSpec[] {
   return [
     {
       name: 'tasks',
@@ -66,34 +66,34 @@ export function commands(coordinators: (port: ClusterPort) => readonly EndpointI
       examples: ['tasks'],
       args: [],
       run: async (port) => {
-        const status = await ask(port, coordinators(port))
+        const status = await fetchCoordinatorStatus(port, coordinators(port))
         if (status === null) return { ok: false, code: 'no-coordinator', why: 'no coordinator answers, and only it knows the tasks' }
-        const picture = pictureOf(status)
-        return { ok: true, lines: picture === null ? ['no job yet: job count lines="aba abc cd"'] : linesOf(picture) }
+        const overview = taskOverviewOf(status)
+        return { ok: true, lines: overview === null ? ['no job yet: job count lines="aba abc cd"'] : formatTaskOverview(overview) }
       },
     },
   ]
 }
 
-/** In the columns of a server: tasks that wait, that run, and that are done. */
-export function coordinatorFace(status: unknown): Face {
-  const said = readCoordinator(status)
-  const { tasks = [] } = pictureOf(said) ?? {}
-  const count = (name: string, ...states: readonly TaskPicture['state'][]): StatusFact => ({
+/** Shows waiting, running and completed tasks in the same columns as a server's jobs. */
+export function coordinatorStatusRow(status: unknown): NodeStatusRow {
+  const coordinator = asCoordinatorStatus(status)
+  const { tasks = [] } = taskOverviewOf(coordinator) ?? {}
+  const count = (name: string, ...states: readonly TaskProgress['state'][]): StatusFact => ({
     name,
-    value: said === null ? '–' : String(tasks.filter(({ state }) => states.includes(state)).length),
+    value: coordinator === null ? '–' : String(tasks.filter(({ state }) => states.includes(state)).length),
   })
   return {
-    role: said?.role === 'standby' ? 'standby' : null,
-    weight: said === null ? 'none' : 'plain',
+    role: coordinator?.role === 'standby' ? 'standby' : null,
+    weight: coordinator === null ? 'none' : 'plain',
     facts: [count('waiting', 'waits', 'lost'), count('running', 'runs'), count('done', 'done')],
     strip: null,
   }
 }
 
-type Event = { readonly type: string; readonly [field: string]: unknown }
+type MapReduceEvent = { readonly type: string; readonly [field: string]: unknown }
 
-export function describe(node: EndpointId, event: Event): string | null {
+export function describeMapReduceEvent(node: EndpointId, event: MapReduceEvent): string | null {
   switch (event.type) {
     case 'job-begins':
       return `${node} begins the job ${event.job}`

@@ -1,183 +1,188 @@
 /**
- * A worker does the tasks that the coordinator gives it. What a map task made stays here, in one piece for each reduce task; a reduce task fetches its
- * pieces from the workers that have them. The work itself is done by `Hands`: here in memory, or by the host over files.
+ * A MapReduce worker. It runs the tasks that the coordinator assigns, serves its map output to other workers, and fetches the partitions of
+ * its reduce tasks. A `TaskExecutor` does the actual work, in memory or over files.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import type { Timers } from '../timers.ts'
-import { type Ended, type Order, parseForWorker, type Terms, type ToCoordinator, type ToWorker } from './messages.ts'
+import {
+  type AttemptResult,
+  type JobConfig,
+  type MessageToCoordinator,
+  type MessageToWorker,
+  parseWorkerMessage,
+  type TaskAssignment,
+} from './messages.ts'
 import { situations } from './situations.ts'
 
-/** How a task ended: what it made, if that is small, or why it cannot be done. */
-export type Outcome = Pick<Ended, 'output' | 'failure'>
+/** A task's output or error message. */
+export type TaskOutcome = Pick<AttemptResult, 'output' | 'failure'>
 
-export interface Hands {
-  /** `done` is called later, unless the task was called off by the function returned. */
-  run(terms: Terms, order: Order, done: (outcome: Outcome) => void): () => void
-  /** A part of what a map task made here; null: it is not here. */
-  read(attempt: number, piece: number, at: number, got: (bytes: Uint8Array | null, size: number) => void): void
-  /** A part of a piece for this reduce task, in order; `then` when it is kept, or with the reason why it cannot be. */
-  take(reduce: number, map: number, at: number, bytes: Uint8Array, then: (failure: string | null) => void): void
-  /** The job is over, and nothing of it is needed. */
-  forget(terms: Terms): void
+export interface TaskExecutor {
+  /** Starts a task and returns a function that cancels it. `done` is called later, unless the task is cancelled. */
+  run(terms: JobConfig, order: TaskAssignment, done: (outcome: TaskOutcome) => void): () => void
+  /** Reads a chunk of local map output from byte `at`. The bytes are null if this worker does not have it. */
+  readChunk(attempt: number, piece: number, at: number, onChunk: (bytes: Uint8Array | null, size: number) => void): void
+  /** Stores a fetched chunk for a reduce attempt; chunks arrive in order. `onStored` gets an error message or null. */
+  storeChunk(reduce: number, map: number, at: number, bytes: Uint8Array, onStored: (failure: string | null) => void): void
+  discardJob(terms: JobConfig): void
 }
 
-export interface WorkerOptions {
+export interface MapReduceWorkerOptions {
   readonly id: EndpointId
   readonly coordinators: readonly EndpointId[]
   readonly timers: Timers
   readonly silenceUs: () => number
-  /** Who does the work of this job. */
-  readonly handsFor: (terms: Terms) => Hands
-  send(to: EndpointId, message: ToWorker | ToCoordinator): void
+  readonly executorFor: (terms: JobConfig) => TaskExecutor
+  send(to: EndpointId, message: MessageToWorker | MessageToCoordinator): void
 }
 
-interface Running {
-  order: Order
+interface RunningAttempt {
+  order: TaskAssignment
   callOff: () => void
-  /** Of a reduce task: so many pieces are here, each whole. */
+  /** Number of partitions that a reduce task has fetched completely. */
   fetched: number
-  /** So many bytes of the next one are here, from this attempt. */
+  /** Number of bytes fetched of the next partition, which comes from the map attempt `from`. */
   at: number
   from: number | null
-  /** They are on their way from here to where pieces are kept. */
   isTaking: boolean
-  /** When it was asked for the next bytes first, and last. */
+  /** When the next chunk was first requested; `askedUs` is when it was last requested. */
   sinceUs: number
   askedUs: number
 }
 
-export interface WorkerStatus {
-  /** `map 3`, and what it waits for. */
+export interface MapReduceWorkerStatus {
+  /** The running tasks, such as `map 3`. */
   readonly doing: readonly string[]
-  /** Map tasks of which it has what they made. */
+  /** The numbers of the map tasks whose output this worker holds. */
   readonly holds: readonly number[]
-  /** The execution of a job that it takes part in. */
+  /** The id of the execution that the worker takes part in. */
   readonly execution: string | null
 }
 
-export class Worker {
-  readonly #options: WorkerOptions
-  #life = 0
-  #terms: Terms | null = null
-  #hands: Hands | null = null
-  readonly #running = new Map<number, Running>()
-  /** Not told yet, or not heard by the coordinator. */
-  readonly #ended = new Map<number, Ended>()
-  /** Map tasks by attempt. */
-  readonly #made = new Map<number, number>()
-  readonly #over = new Set<number>()
-  readonly #missing = new Set<number>()
+export class MapReduceWorker {
+  readonly #options: MapReduceWorkerOptions
+  #incarnation = 0
+  #jobConfig: JobConfig | null = null
+  #executor: TaskExecutor | null = null
+  readonly #running = new Map<number, RunningAttempt>()
+  /** Results of finished attempts, repeated in every report until the coordinator acknowledges them. */
+  readonly #unacknowledged = new Map<number, AttemptResult>()
+  /** The map task number of each completed map attempt. */
+  readonly #completedMaps = new Map<number, number>()
+  readonly #closedAttempts = new Set<number>()
+  readonly #missingOutputs = new Set<number>()
 
-  constructor(options: WorkerOptions) {
+  constructor(options: MapReduceWorkerOptions) {
     this.#options = options
   }
 
-  get status(): WorkerStatus {
+  get status(): MapReduceWorkerStatus {
     const doing = [...this.#running.values()].map(({ order: { kind, number } }) => `${kind} ${number}`)
-    return { doing, holds: [...new Set(this.#made.values())].sort((a, b) => a - b), execution: this.#execution }
+    return { doing, holds: [...new Set(this.#completedMaps.values())].sort((a, b) => a - b), execution: this.#execution }
   }
 
   get #execution(): string | null {
-    return this.#terms?.request ?? null
+    return this.#jobConfig?.request ?? null
   }
 
-  start(life: number): void {
-    this.#life = life
+  start(incarnation: number): void {
+    this.#incarnation = incarnation
   }
 
-  /** True if it was for a worker. */
+  /** Returns true if the message was a MapReduce message for a worker. */
   receive(from: EndpointId, raw: unknown): boolean {
-    const message = parseForWorker(raw)
-    if (message?.type === 'orders') this.#obey(message)
-    else if (message?.type === 'fetch') this.#give(from, message)
-    else if (message?.type === 'piece') this.#got(message)
+    const message = parseWorkerMessage(raw)
+    if (message?.type === 'orders') this.#onAssignments(message)
+    else if (message?.type === 'fetch') this.#onFetch(from, message)
+    else if (message?.type === 'piece') this.#onChunk(message)
     return message !== null
   }
 
-  // -- the coordinator
+  // -- messages from the coordinator
 
-  #obey({ terms, tasks, over, retired }: Extract<ToWorker, { type: 'orders' }>): void {
-    if (retired === this.#execution) this.#change(null)
-    if (this.#terms === null) this.#change(terms)
-    if (this.#terms === null) return
+  #onAssignments({ terms, tasks, over, retired }: Extract<MessageToWorker, { type: 'orders' }>): void {
+    if (retired === this.#execution) this.#switchJob(null)
+    if (this.#jobConfig === null) this.#switchJob(terms)
+    if (this.#jobConfig === null) return
     if (terms?.request !== this.#execution) {
-      // Either these orders or this worker is out of date. The coordinator knows which, and answers the report.
+      // Either these assignments or this worker is out of date. The coordinator can tell which from the report.
       reached(situations.foreignOrders)
       this.#report()
       return
     }
     for (const attempt of over) {
-      this.#ended.delete(attempt)
-      this.#over.add(attempt)
+      this.#unacknowledged.delete(attempt)
+      this.#closedAttempts.add(attempt)
       this.#running.get(attempt)?.callOff()
       this.#running.delete(attempt)
     }
     for (const order of tasks) {
-      const known = this.#running.get(order.attempt)
-      if (known !== undefined) {
-        known.order = order
-        this.#fetch(known)
-      } else if (!this.#over.has(order.attempt) && !this.#ended.has(order.attempt)) this.#begin(order)
+      const existing = this.#running.get(order.attempt)
+      if (existing !== undefined) {
+        existing.order = order
+        this.#fetch(existing)
+      } else if (!this.#closedAttempts.has(order.attempt) && !this.#unacknowledged.has(order.attempt)) this.#startAttempt(order)
     }
     this.#report()
   }
 
-  #change(terms: Terms | null): void {
+  #switchJob(terms: JobConfig | null): void {
     for (const { callOff } of this.#running.values()) callOff()
-    for (const kept of [this.#running, this.#ended, this.#made, this.#over, this.#missing]) kept.clear()
-    if (this.#terms !== null) this.#hands?.forget(this.#terms)
-    this.#terms = terms
-    this.#hands = terms === null ? null : this.#options.handsFor(terms)
+    for (const collection of [this.#running, this.#unacknowledged, this.#completedMaps, this.#closedAttempts, this.#missingOutputs])
+      collection.clear()
+    if (this.#jobConfig !== null) this.#executor?.discardJob(this.#jobConfig)
+    this.#jobConfig = terms
+    this.#executor = terms === null ? null : this.#options.executorFor(terms)
   }
 
   #report(): void {
     const { coordinators, send } = this.#options
-    const report: ToCoordinator = {
-      ...{ type: 'report', life: this.#life, execution: this.#execution },
-      ...{ ended: [...this.#ended.values()], missing: [...this.#missing] },
+    const report: MessageToCoordinator = {
+      ...{ type: 'report', life: this.#incarnation, execution: this.#execution },
+      ...{ ended: [...this.#unacknowledged.values()], missing: [...this.#missingOutputs] },
     }
-    // Only one of them decides, and the others do not listen.
+    // Send to all coordinators; only the leader acts on the report.
     for (const to of coordinators) send(to, report)
-    this.#missing.clear()
+    this.#missingOutputs.clear()
   }
 
-  #begin(order: Order): void {
-    const running: Running = {
+  #startAttempt(order: TaskAssignment): void {
+    const running: RunningAttempt = {
       ...{ order, callOff: () => undefined, fetched: 0, at: 0, from: null },
       ...{ isTaking: false, sinceUs: 0, askedUs: 0 },
     }
     this.#running.set(order.attempt, running)
     if (order.kind === 'reduce') reached(situations.reduceStarted)
     if (order.kind === 'reduce') this.#fetch(running)
-    else this.#work(running)
+    else this.#execute(running)
   }
 
-  #work(running: Running): void {
-    const terms = this.#terms
-    const hands = this.#hands
-    if (terms === null || hands === null) return
+  #execute(running: RunningAttempt): void {
+    const terms = this.#jobConfig
+    const executor = this.#executor
+    if (terms === null || executor === null) return
     const { attempt, kind, number } = running.order
-    running.callOff = hands.run(terms, running.order, (outcome) => {
-      if (kind === 'map' && outcome.failure === null) this.#made.set(attempt, number)
-      this.#end(attempt, outcome)
+    running.callOff = executor.run(terms, running.order, (outcome) => {
+      if (kind === 'map' && outcome.failure === null) this.#completedMaps.set(attempt, number)
+      this.#finishAttempt(attempt, outcome)
     })
   }
 
-  #end(attempt: number, outcome: Outcome): void {
+  #finishAttempt(attempt: number, outcome: TaskOutcome): void {
     this.#running.delete(attempt)
-    this.#ended.set(attempt, { attempt, ...outcome })
+    this.#unacknowledged.set(attempt, { attempt, ...outcome })
     this.#report()
   }
 
-  // -- pieces
+  // -- shuffle
 
   /**
-   * One piece after the other, each from the worker that made it. It is asked again with each call of the coordinator; and if it stays silent the
-   * coordinator hears of it, and says later who has the piece instead.
+   * Fetches a reduce task's partitions one at a time. The request is retried on each coordinator heartbeat. If the source stays silent, its
+   * output is reported as missing, and the coordinator later names a new source.
    */
-  #fetch(running: Running): void {
+  #fetch(running: RunningAttempt): void {
     const { order, isTaking } = running
     const source = order.sources[running.fetched] ?? null
     if (order.kind !== 'reduce' || isTaking || source === null) return
@@ -188,63 +193,63 @@ export class Worker {
       if (running.from !== null) reached(situations.sourceChanged)
       running.from = attempt
       running.at = 0
-      this.#isNew(running)
+      this.#resetFetchTimers(running)
     }
     if (nowUs - running.sinceUs >= silenceUs()) {
-      this.#missing.add(attempt)
+      this.#missingOutputs.add(attempt)
       running.sinceUs = nowUs
     }
     if (nowUs - running.askedUs < silenceUs() / 8) return
     running.askedUs = nowUs
     const [piece, { at }] = [order.number - 1, running]
-    if (worker === id) this.#hands?.read(attempt, piece, at, (bytes, size) => this.#keep(running, attempt, at, bytes, size))
+    if (worker === id) this.#executor?.readChunk(attempt, piece, at, (bytes, size) => this.#acceptChunk(running, attempt, at, bytes, size))
     else send(worker, { type: 'fetch', execution: this.#execution ?? '', attempt, piece, at })
   }
 
-  #isNew(running: Running): void {
+  #resetFetchTimers(running: RunningAttempt): void {
     running.sinceUs = this.#options.timers.nowUs
     running.askedUs = Number.NEGATIVE_INFINITY
   }
 
-  #give(to: EndpointId, { execution, attempt, piece, at }: Extract<ToWorker, { type: 'fetch' }>): void {
+  #onFetch(to: EndpointId, { execution, attempt, piece, at }: Extract<MessageToWorker, { type: 'fetch' }>): void {
     const { send } = this.#options
-    const tell = (bytes: Uint8Array | null, size: number): void =>
+    const reply = (bytes: Uint8Array | null, size: number): void =>
       send(to, { type: 'piece', execution, attempt, piece, at, bytes: bytes ?? new Uint8Array(0), size: bytes === null ? null : size })
-    if (execution !== this.#execution || !this.#made.has(attempt)) tell(null, 0)
-    else this.#hands?.read(attempt, piece, at, tell)
+    if (execution !== this.#execution || !this.#completedMaps.has(attempt)) reply(null, 0)
+    else this.#executor?.readChunk(attempt, piece, at, reply)
   }
 
-  #got({ execution, attempt, piece, at, bytes, size }: Extract<ToWorker, { type: 'piece' }>): void {
+  #onChunk({ execution, attempt, piece, at, bytes, size }: Extract<MessageToWorker, { type: 'piece' }>): void {
     if (execution !== this.#execution) return
     for (const running of this.#running.values())
       if (running.order.kind === 'reduce' && running.order.number - 1 === piece)
-        this.#keep(running, attempt, at, size === null ? null : bytes, size ?? 0)
+        this.#acceptChunk(running, attempt, at, size === null ? null : bytes, size ?? 0)
   }
 
-  #keep(running: Running, attempt: number, at: number, bytes: Uint8Array | null, size: number): void {
+  #acceptChunk(running: RunningAttempt, attempt: number, at: number, bytes: Uint8Array | null, size: number): void {
     if (running.isTaking || running.from !== attempt || running.at !== at) return
     if (bytes === null) {
-      this.#missing.add(attempt)
+      this.#missingOutputs.add(attempt)
       this.#report()
       return
     }
     const { attempt: id } = running.order
     running.isTaking = true
-    this.#hands?.take(id, running.fetched, at, bytes, (failure) => {
+    this.#executor?.storeChunk(id, running.fetched, at, bytes, (failure) => {
       if (this.#running.get(id) !== running) return
       if (failure !== null) {
-        this.#end(id, { output: null, failure })
+        this.#finishAttempt(id, { output: null, failure })
         return
       }
       running.isTaking = false
       running.at = at + bytes.length
-      this.#isNew(running)
+      this.#resetFetchTimers(running)
       if (running.at >= size) {
         running.fetched++
         running.from = null
       }
       if (running.fetched < running.order.sources.length) this.#fetch(running)
-      else this.#work(running)
+      else this.#execute(running)
     })
   }
 }

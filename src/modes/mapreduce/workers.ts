@@ -1,71 +1,73 @@
-/** Which workers are there, by what was heard of them, and which of them gets a task. */
+/** The coordinator's failure detector for workers, and its choice of a worker for a task. */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Task, TaskTable } from './task-table.ts'
+import type { MapReduceTask, TaskTable } from './task-table.ts'
 
-interface Heard {
-  readonly life: number
+interface LastReport {
+  readonly incarnation: number
   readonly atUs: number
 }
 
-/** More tasks than anybody has had. */
-const LAST_CHOICE = 1_000
+/** Larger than any worker's attempt count, so that a task's previous worker is picked last. */
+const PREVIOUS_WORKER_PENALTY = 1_000
 
-export class Workers {
+export class WorkerPool {
   readonly #all: readonly EndpointId[]
-  readonly #heard = new Map<EndpointId, Heard>()
-  /** Nobody was heard before. */
-  #sinceUs = 0
+  readonly #lastReports = new Map<EndpointId, LastReport>()
+  #listeningSinceUs = 0
 
   constructor(all: readonly EndpointId[]) {
     this.#all = all
   }
 
-  /** Those that were heard may be gone since. */
-  listen(nowUs: number): void {
-    this.#heard.clear()
-    this.#sinceUs = nowUs
+  /** Forgets all reports, since those workers may have failed in the meantime. */
+  reset(nowUs: number): void {
+    this.#lastReports.clear()
+    this.#listeningSinceUs = nowUs
   }
 
-  /** The coordinator stood still and has heard nobody meanwhile, which is not their fault. */
-  forgive(nowUs: number): void {
-    this.#sinceUs = nowUs
+  /** Called after the coordinator itself was paused, so that no worker is blamed for the silence. */
+  restartTimeouts(nowUs: number): void {
+    this.#listeningSinceUs = nowUs
   }
 
-  /** False: this report is late, and tells of a life that is over. */
-  hears(id: EndpointId, life: number, atUs: number): boolean {
-    if (life < (this.lifeOf(id) ?? 0)) return false
-    this.#heard.set(id, { life, atUs })
+  /** Returns false for a stale report from an earlier incarnation. */
+  recordReport(id: EndpointId, incarnation: number, atUs: number): boolean {
+    if (incarnation < (this.incarnationOf(id) ?? 0)) return false
+    this.#lastReports.set(id, { incarnation, atUs })
     return true
   }
 
-  lifeOf(id: EndpointId): number | null {
-    return this.#heard.get(id)?.life ?? null
+  incarnationOf(id: EndpointId): number | null {
+    return this.#lastReports.get(id)?.incarnation ?? null
   }
 
-  get areComplete(): boolean {
-    return this.#heard.size === this.#all.length
+  get haveAllReported(): boolean {
+    return this.#lastReports.size === this.#all.length
   }
 
-  /** Those that have said nothing for so long, also those that were never heard. */
-  silent(nowUs: number, silenceUs: number): readonly EndpointId[] {
-    const gone = this.#all.filter((id) => nowUs - Math.max(this.#heard.get(id)?.atUs ?? 0, this.#sinceUs) >= silenceUs)
-    for (const id of gone) this.#heard.delete(id)
-    return gone
+  /** Removes and returns the workers that have been silent for `silenceUs`, including those that never reported. */
+  expireSilent(nowUs: number, silenceUs: number): readonly EndpointId[] {
+    const expired = this.#all.filter((id) => nowUs - Math.max(this.#lastReports.get(id)?.atUs ?? 0, this.#listeningSinceUs) >= silenceUs)
+    for (const id of expired) this.#lastReports.delete(id)
+    return expired
   }
 
-  /** The one that has had the fewest tasks. A worker does one map and one other task at a time: a reduce may wait for a map that runs again. */
-  freeFor(table: TaskTable, { kind, attempts }: Task): EndpointId | null {
-    const had = new Map<EndpointId, number>()
+  /**
+   * Picks the idle worker with the fewest attempts. A worker runs one map task and one other task at a time, because a reduce task may wait
+   * for a map task's re-execution.
+   */
+  pickIdleWorker(table: TaskTable, { kind, attempts }: MapReduceTask): EndpointId | null {
+    const attemptCounts = new Map<EndpointId, number>()
     const busy = new Set<EndpointId>()
     for (const task of table.tasks)
       for (const { worker, state } of task.attempts) {
-        had.set(worker, (had.get(worker) ?? 0) + 1)
+        attemptCounts.set(worker, (attemptCounts.get(worker) ?? 0) + 1)
         if (state === 'running' && (task.kind === 'map') === (kind === 'map')) busy.add(worker)
       }
-    // Others may not reach the worker that had it last.
+    // Avoid the task's previous worker, which other workers may be unable to reach.
     const last = attempts.at(-1)?.worker
-    const rank = (id: EndpointId): number => (had.get(id) ?? 0) + (id === last ? LAST_CHOICE : 0)
-    const free = this.#all.filter((id) => this.#heard.has(id) && !busy.has(id))
+    const rank = (id: EndpointId): number => (attemptCounts.get(id) ?? 0) + (id === last ? PREVIOUS_WORKER_PENALTY : 0)
+    const free = this.#all.filter((id) => this.#lastReports.has(id) && !busy.has(id))
     return free.reduce<EndpointId | null>((best, id) => (best === null || rank(id) < rank(best) ? id : best), null)
   }
 }

@@ -1,41 +1,41 @@
 /**
- * Who is the primary. The monitor hears from every server, and gives the primary its lease. A primary that is silent is replaced: first by nobody,
- * so that the others refuse what it sends; and once they have said where their logs end, and its lease is over, by one of them that has every write
- * that was answered. Where there is none, nobody takes over. A primary that restarts goes through the same steps, since it may have lost the end
- * of its log.
+ * The monitor's failover logic. It tracks the servers' pings and grants the primary its lease. Failover has two steps: a role map without a
+ * primary fences the old one; then, once the candidates have reported their log positions and the lease has ended, an in-sync server is
+ * promoted. If no server is in sync, none takes over. A restarted primary goes through the same steps, since it may have lost the tail of
+ * its log.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber, isNode, some } from '../../machine/ids.ts'
+import { abbreviateIds, compareIds, isNode } from '../../machine/ids.ts'
 import { reached } from '../../machine/situations.ts'
 import { BoundedMap } from '../bounded-map.ts'
-import type { Decider, Keeper } from '../council/decider.ts'
-import type { ChangeAnswer, ClientMessage, NodeReply } from '../led/messages.ts'
-import type { DeadEnd, HelperRoleOptions, Settings } from '../mode.ts'
-import { type Bug, readBug } from './bugs.ts'
+import type { ControllerHost, ControllerLogic } from '../council/decider.ts'
+import type { ChangeProgress, ClientMessage, NodeReply } from '../led/messages.ts'
+import type { DeadEnd, HelperMachineOptions, Settings } from '../mode.ts'
+import { type PrimaryBug, parsePrimaryBug } from './bugs.ts'
 import { GrantedLeases } from './granted-leases.ts'
-import { Hearing } from './hearing.ts'
-import { type PeerMessage, type Ping, parseMessage } from './messages.ts'
-import { deadEndOf, type Outlook, obstacleTo } from './prospects.ts'
-import { readAppointment, writeAppointment } from './record.ts'
-import { NO_MAP, type RoleMap, replicasAmong } from './role-map.ts'
-import { type PrimaryOptions, readOptions, settings } from './settings.ts'
+import { FailureDetector } from './hearing.ts'
+import { type Ping, type PrimaryPeerMessage, parsePrimaryMessage } from './messages.ts'
+import { type FailoverState, failoverDeadEndOf, promotionObstacle } from './prospects.ts'
+import { parseMonitorRecord, serializeMonitorRecord } from './record.ts'
+import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
+import { type PrimaryOptions, parsePrimaryOptions, settings } from './settings.ts'
 import { situations } from './situations.ts'
 
-/** What the monitor knows, for screens and checks. */
+/** The monitor's status, as read by screens and checks. */
 export interface MonitorStatus {
   readonly role: 'monitor' | 'standby'
   readonly epoch: number
   readonly map: RoleMap
-  /** Those that have every write that was answered. */
+  /** The in-sync set: servers that have every acknowledged write. */
   readonly whole: readonly EndpointId[]
-  /** Whether it would still know `map` and `whole` after a crash. */
+  /** Whether `map` and `whole` are durable. */
   readonly isSafe: boolean
-  /** Those that it takes to be down. */
+  /** Servers that the failure detector considers down. */
   readonly silent: readonly EndpointId[]
-  /** Those that it has not heard just now: they may be down soon. */
+  /** Suspected servers, silent for at least half the timeout. */
   readonly quiet: readonly EndpointId[]
-  /** Why nobody becomes the primary now; null where there is one. */
+  /** Why no primary can be appointed yet; null if there is a primary. */
   readonly waitsFor: string | null
   /** Set if lost disks keep the cluster from having a primary until an operator acts. */
   readonly deadEnd: DeadEnd | null
@@ -43,76 +43,76 @@ export interface MonitorStatus {
   readonly lost: readonly EndpointId[]
 }
 
-type Change = Extract<ClientMessage, { type: 'change' }>
+type ChangeRequest = Extract<ClientMessage, { type: 'change' }>
 
-const MAX_ASKED = 256
+const MAX_TRACKED_REQUESTS = 256
 /** `promote` waits this long before it refuses: the server may have been started a moment ago. */
 const PROMOTE_GRACE_US = 1_000_000
 
-export class Appointer implements Decider {
+export class FailoverController implements ControllerLogic {
   readonly #servers: readonly EndpointId[]
   readonly #replicas: readonly EndpointId[]
   readonly #monitors: readonly EndpointId[]
-  readonly #bug: Bug
-  readonly #keeper: Keeper
+  readonly #bug: PrimaryBug
+  readonly #host: ControllerHost
   #options: PrimaryOptions
-  #given: Settings
-  #map = NO_MAP
-  #whole: readonly EndpointId[] = []
-  /** Whoever is to become the primary, by what somebody asked. */
-  #wanted: EndpointId | null = null
-  readonly #hearing = new Hearing(() => this.#options)
-  /** By request: when it was asked first. */
-  readonly #asked = new BoundedMap<string, number>(MAX_ASKED)
+  #settings: Settings
+  #map = EMPTY_ROLE_MAP
+  #inSync: readonly EndpointId[] = []
+  #promoteTarget: EndpointId | null = null
+  readonly #failureDetector = new FailureDetector(() => this.#options)
+  readonly #requestFirstSeenUs = new BoundedMap<string, number>(MAX_TRACKED_REQUESTS)
   #nowUs = 0
   readonly #leases = new GrantedLeases()
-  /** The stored bound on the leases that may be running. */
+  /** The persisted upper bound on the duration of any outstanding lease. */
   #leaseBoundUs = 0
   /** The primary that is being replaced. Null if an earlier monitor began that: then any server may hold a lease. */
-  #outgoing: { readonly id: EndpointId; readonly life: number } | null = null
+  #outgoing: { readonly id: EndpointId; readonly incarnation: number } | null = null
   /**
-   * The others that had every write when the primary was chosen. Until the monitor confirms it, it answers nobody, so they still have every write, and may take
-   * over if it dies before.
+   * The other servers that were in sync when the primary was appointed. The primary acknowledges nothing until the monitor confirms it, so
+   * they may still take over if it fails before that.
    */
-  #unserved: readonly EndpointId[] = []
-  /** Its disk was lost: it knows nothing of what it decided. */
-  #forgot = false
-  #waitsFor: string | null = 'the servers have not been heard yet'
+  #previousInSync: readonly EndpointId[] = []
+  #wasStateLost = false
+  #blockedReason: string | null = 'the servers have not been heard yet'
 
-  constructor({ nodes, helpers, settings: given, bug }: Pick<HelperRoleOptions, 'nodes' | 'helpers' | 'settings' | 'bug'>, keeper: Keeper) {
-    this.#given = given
-    this.#options = readOptions(given)
-    this.#servers = [...nodes].sort(byNumber)
-    this.#replicas = replicasAmong(nodes, this.#options.replicas)
+  constructor(
+    { nodes, helpers, settings: given, bug }: Pick<HelperMachineOptions, 'nodes' | 'helpers' | 'settings' | 'bug'>,
+    host: ControllerHost,
+  ) {
+    this.#settings = given
+    this.#options = parsePrimaryOptions(given)
+    this.#servers = [...nodes].sort(compareIds)
+    this.#replicas = readReplicasAmong(nodes, this.#options.replicas)
     this.#monitors = helpers
-    this.#bug = readBug(bug)
-    this.#keeper = keeper
+    this.#bug = parsePrimaryBug(bug)
+    this.#host = host
   }
 
   get deadlineUs(): number {
     return this.#nowUs + this.#options.pingUs
   }
 
-  begin(kept: string | null, forgot: boolean): void {
-    const newest = readAppointment(kept)
-    this.#map = newest?.map ?? NO_MAP
-    this.#whole = newest?.whole ?? []
-    this.#forgot = forgot
-    this.#wanted = null
-    this.#unserved = []
+  activate(stored: string | null, wasStateLost: boolean): void {
+    const newest = parseMonitorRecord(stored)
+    this.#map = newest?.map ?? EMPTY_ROLE_MAP
+    this.#inSync = newest?.whole ?? []
+    this.#wasStateLost = wasStateLost
+    this.#promoteTarget = null
+    this.#previousInSync = []
     this.#outgoing = null
-    this.#waitsFor = 'the servers have not been heard yet'
-    this.#hearing.begin()
-    // Without a record the bound is unknown. That is safe: `#findWhole` waits until every server that could hold a lease has stepped down.
+    this.#blockedReason = 'the servers have not been heard yet'
+    this.#failureDetector.reset()
+    // Without a stored record the lease bound is unknown. That is safe: `#rebuildInSyncSet` waits until every server that could hold a
+    // lease has stepped down.
     this.#leaseBoundUs = newest?.leaseUs ?? 0
     this.#leases.inherit(this.#nowUs, newest === null ? 0 : (newest.leaseUs ?? this.#leaseUs))
     if (newest !== null) reached(situations.monitorRestored)
   }
 
-  /** Each step begins with it. */
-  at(nowUs: number): void {
+  setTime(nowUs: number): void {
     this.#nowUs = nowUs
-    this.#hearing.at(nowUs)
+    this.#failureDetector.advanceTo(nowUs)
   }
 
   get status(): MonitorStatus {
@@ -120,18 +120,18 @@ export class Appointer implements Decider {
       role: 'monitor',
       epoch: this.#map.epoch,
       map: this.#map,
-      whole: this.#whole,
-      isSafe: this.#keeper.isSafe,
-      silent: this.#servers.filter((id) => !this.#hearing.hears(id)),
-      quiet: this.#servers.filter((id) => !this.#hearing.hasJustHeard(id)),
-      waitsFor: this.#map.primary === null ? this.#waitsFor : null,
-      deadEnd: deadEndOf(this.#outlook),
-      lost: this.#servers.filter((id) => this.#hearing.isLost(id)),
+      whole: this.#inSync,
+      isSafe: this.#host.isDurable,
+      silent: this.#servers.filter((id) => !this.#failureDetector.isAlive(id)),
+      quiet: this.#servers.filter((id) => !this.#failureDetector.wasHeardRecently(id)),
+      waitsFor: this.#map.primary === null ? this.#blockedReason : null,
+      deadEnd: failoverDeadEndOf(this.#failoverState),
+      lost: this.#servers.filter((id) => this.#failureDetector.hasLostDisk(id)),
     }
   }
 
-  standby(kept: string | null): MonitorStatus {
-    const map = readAppointment(kept)?.map ?? NO_MAP
+  standbyStatus(stored: string | null): MonitorStatus {
+    const map = parseMonitorRecord(stored)?.map ?? EMPTY_ROLE_MAP
     return {
       role: 'standby',
       epoch: map.epoch,
@@ -150,12 +150,12 @@ export class Appointer implements Decider {
     return this.#servers.filter((id) => !this.#replicas.includes(id))
   }
 
-  get #outlook(): Outlook {
+  get #failoverState(): FailoverState {
     return {
       map: this.#map,
       electable: this.#electable,
-      whole: [...this.#whole, ...this.#unserved.filter((id) => !this.#whole.includes(id))],
-      hearing: this.#hearing,
+      inSync: [...this.#inSync, ...this.#previousInSync.filter((id) => !this.#inSync.includes(id))],
+      failureDetector: this.#failureDetector,
       monitors: this.#monitors,
       isManual: this.#options.failover === 'manual',
     }
@@ -167,35 +167,35 @@ export class Appointer implements Decider {
 
   set(name: string, value: string): void {
     if (settings.find((spec) => spec.name === name)?.live !== true) return
-    const changed = { ...this.#given, [name]: value }
+    const changed = { ...this.#settings, [name]: value }
     try {
-      this.#options = readOptions(changed)
-      this.#given = changed
+      this.#options = parsePrimaryOptions(changed)
+      this.#settings = changed
     } catch (error) {
-      this.#keeper.emit('setting-refused', { name, why: error instanceof Error ? error.message : String(error) })
+      this.#host.emit('setting-refused', { name, why: error instanceof Error ? error.message : String(error) })
     }
   }
 
-  #tell(to: EndpointId, message: PeerMessage | NodeReply, asDecider: boolean): void {
-    this.#keeper.tell(to, message, asDecider)
+  #send(to: EndpointId, message: PrimaryPeerMessage | NodeReply, needsLeadership: boolean): void {
+    this.#host.sendWhenDurable(to, message, needsLeadership)
   }
 
-  // -- what it hears
+  // -- incoming messages
 
   receive(from: EndpointId, raw: unknown): void {
-    const message = parseMessage(raw)
-    if (message?.type === 'ping' && isNode(from)) this.#hear(from, message)
-    if (message?.type === 'change') this.#answerChange(from, message)
+    const message = parsePrimaryMessage(raw)
+    if (message?.type === 'ping' && isNode(from)) this.#onPing(from, message)
+    if (message?.type === 'change') this.#onChangeRequest(from, message)
   }
 
-  #hear(from: EndpointId, ping: Ping): void {
-    if (!this.#hearing.hear(from, ping)) {
+  #onPing(from: EndpointId, ping: Ping): void {
+    if (!this.#failureDetector.recordPing(from, ping)) {
       reached(situations.stalePingIgnored)
       return
     }
     if (this.#map.epoch > 0 && ping.epoch > this.#map.epoch) {
       // The monitor's own disk lost its newest records (a power cut under sync=never), so the stored map proves nothing.
-      this.begin(null, true)
+      this.activate(null, true)
       return
     }
     const { sentUs, life } = ping
@@ -204,146 +204,146 @@ export class Appointer implements Decider {
       this.#storeLeaseBound()
       this.#leases.grant(this.#nowUs, this.#leaseUs)
     }
-    this.#unserved = confirms ? [] : this.#unserved.filter((id) => id !== from || !ping.lost)
-    // Who lost its disk takes the answer for a sign that the loss is known: by the one that decides.
-    const asDecider = confirms || ping.lost
-    this.#tell(from, { type: 'map', map: this.#map, confirms, leaseUs: confirms ? this.#leaseUs : 0, sentUs, life }, asDecider)
+    this.#previousInSync = confirms ? [] : this.#previousInSync.filter((id) => id !== from || !ping.lost)
+    // A wiped server takes this reply as proof that its disk loss is known, so only the current leader may send it.
+    const needsLeadership = confirms || ping.lost
+    this.#send(from, { type: 'map', map: this.#map, confirms, leaseUs: confirms ? this.#leaseUs : 0, sentUs, life }, needsLeadership)
   }
 
   #storeLeaseBound(): void {
-    if (this.#leases.bound(this.#nowUs, this.#leaseBoundUs, this.#leaseUs) !== this.#leaseBoundUs) this.#keep(this.#map, this.#whole)
+    if (this.#leases.bound(this.#nowUs, this.#leaseBoundUs, this.#leaseUs) !== this.#leaseBoundUs) this.#persist(this.#map, this.#inSync)
   }
 
-  // -- what it decides
+  // -- failover decisions
 
   decide(): void {
     const { primary, epoch, life } = this.#map
-    if (epoch === 0) this.#begin()
-    else if (primary === null) this.#choose()
-    else if (!this.#hearing.hears(primary) || this.#hearing.isLost(primary)) this.#replaceSilent(primary)
-    else if ((this.#hearing.pingOf(primary)?.life ?? 0) > life) {
+    if (epoch === 0) this.#bootstrap()
+    else if (primary === null) this.#electPrimary()
+    else if (!this.#failureDetector.isAlive(primary) || this.#failureDetector.hasLostDisk(primary)) this.#onPrimaryFailed(primary)
+    else if ((this.#failureDetector.pingOf(primary)?.life ?? 0) > life) {
       reached(situations.primaryRestarted)
-      this.#replace(primary)
-    } else this.#tend(primary)
+      this.#deposePrimary(primary)
+    } else this.#updateBackups(primary)
   }
 
-  /** Nobody was ever appointed, or nobody remembers it. */
-  #begin(): void {
-    const newest = Math.max(0, ...this.#servers.map((id) => this.#hearing.pingOf(id)?.epoch ?? 0))
-    const isNew = !this.#forgot && newest === 0
-    const unheard = this.#servers.filter((id) => this.#hearing.pingOf(id) === null)
-    // The one that is not heard may be the one that has the newest writes.
-    if (unheard.length > 0 && (!isNew || this.#hearing.sinceUs < this.#options.silenceUs)) {
-      this.#waitsFor = `the monitor has no role map, and has to hear ${some(unheard)} first`
+  /** Creates a role map when there is none: in a new cluster, or after the monitor lost its disk. */
+  #bootstrap(): void {
+    const newest = Math.max(0, ...this.#servers.map((id) => this.#failureDetector.pingOf(id)?.epoch ?? 0))
+    const isNew = !this.#wasStateLost && newest === 0
+    const unheard = this.#servers.filter((id) => this.#failureDetector.pingOf(id) === null)
+    // A server that has not pinged yet may have the newest writes.
+    if (unheard.length > 0 && (!isNew || this.#failureDetector.listeningForUs < this.#options.silenceUs)) {
+      this.#blockedReason = `the monitor has no role map, and has to hear ${abbreviateIds(unheard)} first`
       return
     }
-    const able = this.#electable.filter((id) => !unheard.includes(id))
-    if (able.length === 0) return
+    const candidates = this.#electable.filter((id) => !unheard.includes(id))
+    if (candidates.length === 0) return
     if (isNew) {
-      this.#appoint(null, able, 1, able)
+      this.#publishRoleMap(null, candidates, 1, candidates)
       return
     }
     reached(situations.monitorRebuilt)
     // Maps of the former monitor may still be in flight, and their epochs must not be used again. It can have been ahead of every server by one
     // appointment, one removal for each backup, and the removal of the primary.
     const inFlight = this.#servers.length + 1
-    // Of those that were there before, one that is behind may lack what was answered. Who that is shows once the old primary has stopped.
-    this.#appoint(null, able, newest + inFlight + 1, [])
+    // The in-sync set is unknown until the old primary has stepped down and the logs can be compared.
+    this.#publishRoleMap(null, candidates, newest + inFlight + 1, [])
   }
 
-  #replaceSilent(primary: EndpointId): void {
+  #onPrimaryFailed(primary: EndpointId): void {
     if (this.#options.failover === 'manual') reached(situations.manualFailoverAwaited)
-    else if (this.#able().length === 0 && this.#unserved.length === 0) reached(situations.noCandidate)
+    else if (this.#liveCandidates().length === 0 && this.#previousInSync.length === 0) reached(situations.noCandidate)
     else {
       reached(situations.failoverBegun)
-      this.#replace(primary)
+      this.#deposePrimary(primary)
     }
   }
 
   /**
-   * Nobody is the primary until those that may take over have stopped to follow the old one. Nothing is answered meanwhile, so whoever had every
-   * write has it still, and may take over if it is heard again: the old primary too.
+   * Starts a failover by publishing a role map without a primary. No write is acknowledged meanwhile, so every in-sync server remains a
+   * candidate, including the old primary.
    */
-  #replace(primary: EndpointId): void {
+  #deposePrimary(primary: EndpointId): void {
     const { epoch, life } = this.#map
-    const isRestart = !this.#hearing.isLost(primary) && (this.#hearing.pingOf(primary)?.life ?? 0) > life
-    this.#keeper.emit(isRestart ? 'compares-logs' : 'takes-away', { primary, epoch: epoch + 1 })
-    if (this.#unserved.length > 0) reached(situations.unconfirmedPrimaryReplaced)
-    const able = this.#outlook.whole.filter((id) => !this.#hearing.isLost(id)).sort(byNumber)
-    this.#unserved = []
-    this.#outgoing = { id: primary, life }
-    this.#waitsFor = 'the monitor is choosing'
-    this.#appoint(null, able, epoch + 1, able)
+    const isRestart = !this.#failureDetector.hasLostDisk(primary) && (this.#failureDetector.pingOf(primary)?.life ?? 0) > life
+    this.#host.emit(isRestart ? 'compares-logs' : 'takes-away', { primary, epoch: epoch + 1 })
+    if (this.#previousInSync.length > 0) reached(situations.unconfirmedPrimaryReplaced)
+    const candidates = this.#failoverState.inSync.filter((id) => !this.#failureDetector.hasLostDisk(id)).sort(compareIds)
+    this.#previousInSync = []
+    this.#outgoing = { id: primary, incarnation: life }
+    this.#blockedReason = 'the monitor is choosing'
+    this.#publishRoleMap(null, candidates, epoch + 1, candidates)
   }
 
-  /** Those that may take over: they have every write that was answered. */
-  #able(): readonly EndpointId[] {
+  /** The in-sync backups that are alive and still have their disks. */
+  #liveCandidates(): readonly EndpointId[] {
     const { backups } = this.#map
-    return this.#whole.filter((id) => backups.includes(id) && this.#hearing.hears(id) && !this.#hearing.isLost(id))
+    return this.#inSync.filter((id) => backups.includes(id) && this.#failureDetector.isAlive(id) && !this.#failureDetector.hasLostDisk(id))
   }
 
-  /** Everybody that may take over has been told that there is no primary now, and says where its log ends. The longest log wins. */
-  #choose(): void {
+  /** Appoints the candidate with the most complete log, once all candidates have reported their log positions in the current epoch. */
+  #electPrimary(): void {
     const { epoch, backups } = this.#map
-    if (this.#whole.length === 0 && !this.#findWhole()) return
-    const able = this.#able()
-    if (able.length === 0) {
-      this.#waitsFor = `no server that has every write that was answered is heard: ${backups.join(' ')}`
+    if (this.#inSync.length === 0 && !this.#rebuildInSyncSet()) return
+    const candidates = this.#liveCandidates()
+    if (candidates.length === 0) {
+      this.#blockedReason = `no server that has every write that was answered is heard: ${backups.join(' ')}`
       return
     }
-    const late = able.find((id) => this.#hearing.pingOf(id)?.epoch !== epoch)
+    const late = candidates.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
     if (late !== undefined) {
-      this.#waitsFor = `${late} has not said where its log ends`
+      this.#blockedReason = `${late} has not said where its log ends`
       return
     }
-    // It may have died meanwhile. Made the primary alone, it would be the only one that may take over ever after.
-    const quiet = able.find((id) => !this.#hearing.hasJustHeard(id))
+    // A suspected candidate may have crashed. If appointed, it could end up as the only in-sync server and block every later failover.
+    const quiet = candidates.find((id) => !this.#failureDetector.wasHeardRecently(id))
     if (quiet !== undefined) {
-      this.#waitsFor = `${quiet} has not been heard just now`
+      this.#blockedReason = `${quiet} has not been heard just now`
       return
     }
-    if (this.#awaitsLease()) return
-    const best = this.#mostComplete(able)
+    if (this.#mustAwaitLease()) return
+    const best = this.#mostComplete(candidates)
     if (best === undefined) return
-    const unheard = this.#whole.filter((id) => !this.#hearing.hears(id) && !this.#hearing.isLost(id))
-    if (this.#hearing.hasLostTail(best) && unheard.length > 0) {
-      this.#waitsFor = `${best} lost the end of its log, which ${some(unheard)} may still have`
+    const unheard = this.#inSync.filter((id) => !this.#failureDetector.isAlive(id) && !this.#failureDetector.hasLostDisk(id))
+    if (this.#failureDetector.hasLostTail(best) && unheard.length > 0) {
+      this.#blockedReason = `${best} lost the end of its log, which ${abbreviateIds(unheard)} may still have`
       return
     }
-    const wanted = able.find((id) => id === this.#wanted)
-    const chosen = wanted !== undefined && this.#losesNothing(wanted, best) ? wanted : best
-    // A wanted server that is behind has to catch up with `chosen` first. The client keeps asking, so it is promoted then.
-    const whole = this.#whole.filter((id) => id === chosen || id !== wanted)
-    this.#keeper.emit('appoints', { primary: chosen, epoch: epoch + 1 })
+    const wanted = candidates.find((id) => id === this.#promoteTarget)
+    const chosen = wanted !== undefined && this.#isSafeToPromote(wanted, best) ? wanted : best
+    // A promotion target that is behind must first catch up with `chosen`. The client keeps retrying, so it is promoted then.
+    const inSync = this.#inSync.filter((id) => id === chosen || id !== wanted)
+    this.#host.emit('appoints', { primary: chosen, epoch: epoch + 1 })
     if (epoch > 1) reached(situations.primaryAppointed)
-    this.#unserved = this.#whole.filter((id) => id !== chosen && !this.#hearing.isLost(id))
-    this.#wanted = null
+    this.#previousInSync = this.#inSync.filter((id) => id !== chosen && !this.#failureDetector.hasLostDisk(id))
+    this.#promoteTarget = null
     this.#outgoing = null
     this.#leases.release()
-    this.#hearing.forgetTail(chosen)
-    const others = able.filter((id) => id !== chosen)
-    this.#appoint(chosen, others, epoch + 1, whole)
+    this.#failureDetector.clearLostTail(chosen)
+    const others = candidates.filter((id) => id !== chosen)
+    this.#publishRoleMap(chosen, others, epoch + 1, inSync)
   }
 
-  /** A server that knows the current epoch has stepped down and uses its lease no more. */
-  #awaitsLease(): boolean {
+  /** Whether the old primary's lease may still be in use. A server that knows the current epoch has stepped down and given up its lease. */
+  #mustAwaitLease(): boolean {
     const holders = this.#outgoing === null ? this.#electable : [this.#outgoing.id]
     const remainingUs = this.#leases.remainingUs(this.#nowUs)
-    if (remainingUs === 0 || holders.every((id) => this.#hearing.pingOf(id)?.epoch === this.#map.epoch)) return false
+    if (remainingUs === 0 || holders.every((id) => this.#failureDetector.pingOf(id)?.epoch === this.#map.epoch)) return false
     reached(situations.leaseAwaited)
     if (this.#leases.isInherited(this.#nowUs)) reached(situations.inheritedLeaseAwaited)
     if (remainingUs > this.#leaseUs) reached(situations.longerLeaseAwaited)
-    this.#waitsFor = 'the lease of the last primary is not over'
+    this.#blockedReason = 'the lease of the last primary is not over'
     return true
   }
 
-  /** Among equal logs the outgoing primary stays, so that a mere restart moves nothing. */
-  #mostComplete(able: readonly EndpointId[]): EndpointId | undefined {
-    const [best] = [...able].sort((a, b) => this.#hearing.compare(b, a))
-    const outgoing = able.find((id) => id === this.#outgoing?.id)
+  /** On a tie the outgoing primary wins, so that a mere restart does not move the role. */
+  #mostComplete(candidates: readonly EndpointId[]): EndpointId | undefined {
+    const [best] = [...candidates].sort((a, b) => this.#failureDetector.compare(b, a))
+    const outgoing = candidates.find((id) => id === this.#outgoing?.id)
     if (best === undefined || outgoing === undefined) return best
-    if (this.#hearing.compareLogs(outgoing, best) === 0) return outgoing
-    if (this.#hearing.pingOf(outgoing)?.life !== this.#outgoing?.life) reached(situations.restartedPrimaryOvertaken)
+    if (this.#failureDetector.compareLogs(outgoing, best) === 0) return outgoing
+    if (this.#failureDetector.pingOf(outgoing)?.life !== this.#outgoing?.incarnation) reached(situations.restartedPrimaryOvertaken)
     return best
   }
 
@@ -351,134 +351,144 @@ export class Appointer implements Decider {
    * Under replication=sync a promotion must keep every acknowledged write, also if a power cut took some from `wanted`. A shorter log will do only
    * if the outgoing primary says that it acknowledged nothing beyond it. Without sync the operator's choice stands.
    */
-  #losesNothing(wanted: EndpointId, best: EndpointId): boolean {
-    if (this.#options.replication !== 'sync' || this.#hearing.compareLogs(wanted, best) === 0) return true
-    const report = this.#outgoing === null ? null : this.#hearing.pingOf(this.#outgoing.id)
-    if (report === null || report.epoch !== this.#map.epoch || report.life !== this.#outgoing?.life) return false
-    return (this.#hearing.pingOf(wanted)?.last ?? 0) >= report.promised
+  #isSafeToPromote(wanted: EndpointId, best: EndpointId): boolean {
+    if (this.#options.replication !== 'sync' || this.#failureDetector.compareLogs(wanted, best) === 0) return true
+    const report = this.#outgoing === null ? null : this.#failureDetector.pingOf(this.#outgoing.id)
+    if (report === null || report.epoch !== this.#map.epoch || report.life !== this.#outgoing?.incarnation) return false
+    return (this.#failureDetector.pingOf(wanted)?.last ?? 0) >= report.promised
   }
 
   /**
-   * Who has every write, after the monitor lost the disk that said so. Nothing is answered any more, so it is the longest log. False: not all have said
-   * where theirs ends.
+   * Recomputes the in-sync set after the monitor lost its disk. No write is being acknowledged, so it consists of the servers with the most
+   * complete log. Returns false if a server has not reported yet or all disks are lost.
    */
-  #findWhole(): boolean {
+  #rebuildInSyncSet(): boolean {
     const { epoch, backups } = this.#map
-    const late = backups.find((id) => this.#hearing.pingOf(id)?.epoch !== epoch)
-    const remember = backups.filter((id) => this.#hearing.pingOf(id)?.lost === false)
-    if (late !== undefined) this.#waitsFor = `${late} has not said where its log ends`
-    else if (remember.length === 0) this.#waitsFor = 'all servers lost their disks'
-    if (late !== undefined || remember.length === 0) return false
-    const whole = remember.filter((id) => remember.every((other) => this.#hearing.compareLogs(id, other) >= 0))
-    const lastOf = (id: EndpointId): number => this.#hearing.pingOf(id)?.last ?? 0
-    if (remember.some((id) => whole.some((winner) => lastOf(id) > lastOf(winner)))) reached(situations.longerLogOfOlderEpochLost)
-    this.#keep(this.#map, whole)
+    const late = backups.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
+    const intact = backups.filter((id) => this.#failureDetector.pingOf(id)?.lost === false)
+    if (late !== undefined) this.#blockedReason = `${late} has not said where its log ends`
+    else if (intact.length === 0) this.#blockedReason = 'all servers lost their disks'
+    if (late !== undefined || intact.length === 0) return false
+    const inSync = intact.filter((id) => intact.every((other) => this.#failureDetector.compareLogs(id, other) >= 0))
+    const lastOf = (id: EndpointId): number => this.#failureDetector.pingOf(id)?.last ?? 0
+    if (intact.some((id) => inSync.some((winner) => lastOf(id) > lastOf(winner)))) reached(situations.longerLogOfOlderEpochLost)
+    this.#persist(this.#map, inSync)
     return true
   }
 
-  /** There is a primary: who fell away no longer counts, and who has caught up counts again. */
-  #tend(primary: EndpointId): void {
-    // A backup is taken out so that the primary can go on. One that may be dead itself has no use for that, and the backup is needed to take over.
-    if (!this.#hearing.hasJustHeard(primary)) return
+  /** While there is a primary, removes failed backups and readmits servers that have caught up. */
+  #updateBackups(primary: EndpointId): void {
+    // Removing a backup only helps a live primary. If the primary is suspected itself, the backup is needed for failover.
+    if (!this.#failureDetector.wasHeardRecently(primary)) return
     const { backups, others, epoch } = this.#map
-    const report = this.#hearing.pingOf(primary)
-    // One that only the monitor hears would hold up every write, where writes wait for the backups.
-    const holdsUp = this.#options.replication === 'sync'
-    const isDeaf = (id: EndpointId): boolean => holdsUp && report?.epoch === epoch && report.silent.includes(id)
-    const gone = backups.filter((id) => !this.#hearing.hears(id) || isDeaf(id) || this.#hearing.isLost(id))
-    // What the primary knows of an earlier life may have gone with the disk.
-    const knows = (id: EndpointId): boolean =>
-      report?.epoch === epoch && report.lives.some(([one, life]) => one === id && life >= (this.#hearing.pingOf(id)?.life ?? 0))
-    const isNear = (id: EndpointId): boolean => knows(id) && report?.near.includes(id) === true
-    const back = others.filter(
+    const report = this.#failureDetector.pingOf(primary)
+    // Under synchronous replication, a backup that the monitor can reach but the primary cannot would block every write.
+    const isSync = this.#options.replication === 'sync'
+    const isUnreachableFromPrimary = (id: EndpointId): boolean => isSync && report?.epoch === epoch && report.silent.includes(id)
+    const removed = backups.filter(
+      (id) => !this.#failureDetector.isAlive(id) || isUnreachableFromPrimary(id) || this.#failureDetector.hasLostDisk(id),
+    )
+    // Ignore what the primary reports about a server's earlier incarnation, whose disk may have been lost since.
+    const isReportCurrent = (id: EndpointId): boolean =>
+      report?.epoch === epoch &&
+      report.lives.some(([server, life]) => server === id && life >= (this.#failureDetector.pingOf(id)?.life ?? 0))
+    const isNear = (id: EndpointId): boolean => isReportCurrent(id) && report?.near.includes(id) === true
+    const readmitted = others.filter(
       (id) =>
         isNear(id) &&
         !this.#replicas.includes(id) &&
-        this.#hearing.hears(id) &&
-        this.#hearing.pingOf(id)?.lost === false &&
-        this.#hearing.pingOf(id)?.epoch === epoch,
+        this.#failureDetector.isAlive(id) &&
+        this.#failureDetector.pingOf(id)?.lost === false &&
+        this.#failureDetector.pingOf(id)?.epoch === epoch,
     )
-    if (gone.length > 0) reached(situations.backupRemoved)
-    if (gone.some((id) => isDeaf(id) && this.#hearing.hears(id))) reached(situations.unreachableBackupRemoved)
-    if (back.length > 0) reached(situations.backupReadmitted)
-    if (gone.length > 0 || back.length > 0) {
-      const stay = backups.filter((id) => !gone.includes(id))
-      const whole = this.#bug === 'whole-too-early' ? [...this.#whole, ...back] : this.#whole.filter((id) => !back.includes(id))
-      this.#appoint(primary, [...stay, ...back].sort(byNumber), epoch + 1, whole)
+    if (removed.length > 0) reached(situations.backupRemoved)
+    if (removed.some((id) => isUnreachableFromPrimary(id) && this.#failureDetector.isAlive(id)))
+      reached(situations.unreachableBackupRemoved)
+    if (readmitted.length > 0) reached(situations.backupReadmitted)
+    if (removed.length > 0 || readmitted.length > 0) {
+      const remaining = backups.filter((id) => !removed.includes(id))
+      const inSync =
+        this.#bug === 'whole-too-early' ? [...this.#inSync, ...readmitted] : this.#inSync.filter((id) => !readmitted.includes(id))
+      this.#publishRoleMap(primary, [...remaining, ...readmitted].sort(compareIds), epoch + 1, inSync)
       return
     }
-    const news = report?.whole.filter((id) => knows(id) && backups.includes(id) && !this.#whole.includes(id)) ?? []
-    if (news.length > 0) this.#keep(this.#map, [...this.#whole, ...news].sort(byNumber))
+    const newlyInSync = report?.whole.filter((id) => isReportCurrent(id) && backups.includes(id) && !this.#inSync.includes(id)) ?? []
+    if (newlyInSync.length > 0) this.#persist(this.#map, [...this.#inSync, ...newlyInSync].sort(compareIds))
   }
 
-  /** `whole`: who has every write that was answered. */
-  #appoint(primary: EndpointId | null, backups: readonly EndpointId[], epoch: number, whole: readonly EndpointId[]): void {
+  /** Persists a new role map and in-sync set, and sends the map to all servers. */
+  #publishRoleMap(primary: EndpointId | null, backups: readonly EndpointId[], epoch: number, inSync: readonly EndpointId[]): void {
     const others = this.#servers.filter((id) => id !== primary && !backups.includes(id))
     const stays = primary === this.#map.primary
-    const life = primary === null ? 0 : stays ? this.#map.life : (this.#hearing.pingOf(primary)?.life ?? 0)
-    // Whoever falls out may miss what is written from now on.
-    const stillWhole = whole.filter((id) => id === primary || backups.includes(id))
-    this.#keep({ epoch, primary, life, backups, others }, stillWhole)
+    const life = primary === null ? 0 : stays ? this.#map.life : (this.#failureDetector.pingOf(primary)?.life ?? 0)
+    // A server that is neither primary nor backup may miss later writes, so it leaves the in-sync set.
+    const stillInSync = inSync.filter((id) => id === primary || backups.includes(id))
+    this.#persist({ epoch, primary, life, backups, others }, stillInSync)
     for (const id of this.#servers) {
-      const ping = this.#hearing.pingOf(id)
-      this.#tell(id, { type: 'map', map: this.#map, confirms: false, leaseUs: 0, sentUs: 0, life: ping?.life ?? 0 }, false)
+      const ping = this.#failureDetector.pingOf(id)
+      this.#send(id, { type: 'map', map: this.#map, confirms: false, leaseUs: 0, sentUs: 0, life: ping?.life ?? 0 }, false)
     }
   }
 
-  #keep(map: RoleMap, whole: readonly EndpointId[]): void {
+  #persist(map: RoleMap, inSync: readonly EndpointId[]): void {
     this.#map = map
-    this.#whole = whole
-    this.#forgot = false
+    this.#inSync = inSync
+    this.#wasStateLost = false
     this.#leaseBoundUs = this.#leases.bound(this.#nowUs, this.#leaseBoundUs, this.#leaseUs)
-    this.#keeper.keep(writeAppointment({ map, whole, leaseUs: this.#leaseBoundUs }))
+    this.#host.persist(serializeMonitorRecord({ map, whole: inSync, leaseUs: this.#leaseBoundUs }))
   }
 
-  // -- what people ask
+  // -- the promote command
 
-  #answerChange(client: EndpointId, ask: Change): void {
-    const { request, attempt } = ask
-    const told = this.#promote(ask)
-    if (told.state === 'refused') reached(situations.promoteRefused)
-    if (told.state === 'done') reached(situations.promoteDone)
+  #onChangeRequest(client: EndpointId, change: ChangeRequest): void {
+    const { request, attempt } = change
+    const result = this.#promote(change)
+    if (result.state === 'refused') reached(situations.promoteRefused)
+    if (result.state === 'done') reached(situations.promoteDone)
     // A request takes effect only if it names the current epoch. While the client is told none, it can report a refusal as certain.
-    const term = told.state === 'ask-again' || ask.term > 0 ? this.#map.epoch : 0
-    this.#tell(client, { type: 'change-reply', request, attempt, ...told, term, index: 0 }, true)
+    const term = result.state === 'ask-again' || change.term > 0 ? this.#map.epoch : 0
+    this.#send(client, { type: 'change-reply', request, attempt, ...result, term, index: 0 }, true)
   }
 
-  /** The primary died before it was confirmed, so the earlier candidates still have every write. */
+  /** Whether the primary failed before it was confirmed, so that this earlier candidate still has every write. */
   #isLastResort(node: EndpointId): boolean {
     const { primary } = this.#map
-    return this.#unserved.includes(node) && primary !== null && (!this.#hearing.hears(primary) || this.#hearing.isLost(primary))
+    return (
+      this.#previousInSync.includes(node) &&
+      primary !== null &&
+      (!this.#failureDetector.isAlive(primary) || this.#failureDetector.hasLostDisk(primary))
+    )
   }
 
-  #promote({ request, f, node, term }: Change): ChangeAnswer {
+  #promote({ request, f, node, term }: ChangeRequest): ChangeProgress {
     const { primary, epoch, life } = this.#map
-    const waiting = (why: string): ChangeAnswer => ({ state: 'waiting', why })
+    const waiting = (why: string): ChangeProgress => ({ state: 'waiting', why })
     if (f !== 'promote') return { state: 'refused', why: `the monitor does not know ${f}` }
     if (!this.#servers.includes(node)) return { state: 'refused', why: `there is no server ${node}` }
     if (this.#replicas.includes(node)) return { state: 'refused', why: `${node} is only there to be read, and never becomes the primary` }
-    const askedUs = this.#asked.keep(request, this.#nowUs)
-    const obstacle = obstacleTo(node, this.#outlook)
+    const firstSeenUs = this.#requestFirstSeenUs.getOrInsert(request, this.#nowUs)
+    const obstacle = promotionObstacle(node, this.#failoverState)
     if (obstacle !== null) {
-      const isFinal = this.#nowUs - askedUs >= Math.max(PROMOTE_GRACE_US, 2 * this.#options.pingUs)
+      const isFinal = this.#nowUs - firstSeenUs >= Math.max(PROMOTE_GRACE_US, 2 * this.#options.pingUs)
       return { state: isFinal ? 'refused' : 'waiting', why: obstacle }
     }
-    if (this.#whole.length === 0 || (primary === null && this.#wanted === node)) return waiting(this.#waitsFor ?? 'it has begun')
-    const ping = this.#hearing.pingOf(node)
-    if (ping?.lost === true || (!this.#whole.includes(node) && !this.#isLastResort(node))) {
+    if (this.#inSync.length === 0 || (primary === null && this.#promoteTarget === node))
+      return waiting(this.#blockedReason ?? 'it has begun')
+    const ping = this.#failureDetector.pingOf(node)
+    if (ping?.lost === true || (!this.#inSync.includes(node) && !this.#isLastResort(node))) {
       reached(situations.promoteAwaitedCatchUp)
       return waiting(`${node} does not have the whole log yet`)
     }
-    // It may have stopped since it was heard last: then it must neither be reported as the primary nor cost the current one its role.
-    if (this.#hearing.heardUs(node) <= askedUs) return waiting(`${node} has not been heard since`)
+    // Wait for a fresh ping: a target that has just crashed must neither be reported as the primary nor cost the current one its role.
+    if (this.#failureDetector.lastPingUs(node) <= firstSeenUs) return waiting(`${node} has not been heard since`)
     if (node === primary)
       return ping?.epoch === epoch && ping.life === life ? { state: 'done', why: '' } : waiting(`${node} is taking over`)
-    // A copy that comes late must not replace a primary that was chosen since.
+    // A delayed duplicate of the request must not depose a primary that was appointed since.
     if (term !== epoch) return { state: 'ask-again', why: 'others changed who is what' }
-    this.#wanted = node
+    this.#promoteTarget = node
     if (primary === null) return waiting('the monitor is choosing')
     reached(situations.switchoverBegun)
-    this.#replace(primary)
+    this.#deposePrimary(primary)
     return waiting('it has begun')
   }
 }

@@ -1,7 +1,7 @@
 /** Known-bad variants of primary mode: each leaves out one rule, and one check must catch it. */
 import type { BugSpec } from '../mode.ts'
 
-export type Bug =
+export type PrimaryBug =
   | 'none'
   | 'accept-old-epoch'
   | 'whole-too-early'
@@ -83,8 +83,8 @@ export const bugs: readonly BugSpec[] = [
   },
 ]
 
-/** Throws RangeError for a name that no variant has. */
-export function readBug(name: string): Bug {
-  if (name === 'none' || bugs.some((bug) => bug.name === name)) return name as Bug
+/** Throws RangeError for an unknown variant name. */
+export function parsePrimaryBug(name: string): PrimaryBug {
+  if (name === 'none' || bugs.some((bug) => bug.name === name)) return name as PrimaryBug
   throw new RangeError(`bug=${name}: there is no such variant of primary mode`)
 }

@@ -1,16 +1,19 @@
-/** The client role: it asks the primary, as the clients of Raft ask a leader; and it may read at any server, where the settings let it. */
+/**
+ * The client of primary mode. It sends requests to the primary as a Raft client does to the leader, and reads from other servers if the
+ * `reads` setting allows it.
+ */
 import type { EndpointId, OperationResult, Output, StepInput } from '../../machine/contract.ts'
-import { LedClient } from '../led/client.ts'
-import type { Job } from '../led/client-job.ts'
-import type { Manner } from '../led/manner.ts'
-import { type NodeReply, parseReply, type Seen } from '../led/messages.ts'
-import type { ClientRoleOptions, Settings } from '../mode.ts'
+import { LeaderClient } from '../led/client.ts'
+import type { PendingOperation } from '../led/client-job.ts'
+import type { ClientProfile } from '../led/manner.ts'
+import { type NodeReply, parseNodeReply, type SeenPosition } from '../led/messages.ts'
+import type { ClientMachineOptions, Settings } from '../mode.ts'
 import { monitorIds } from './monitor-ids.ts'
-import { type PrimaryOptions, readOptions } from './settings.ts'
+import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
 
-export const CHANGES = ['promote'] as const
+export const PRIMARY_ADMIN_OPERATIONS = ['promote'] as const
 
-const WORDS: Manner['words'] = {
+const LABELS: ClientProfile['phrases'] = {
   code: 'no-primary',
   knowsOne: 'knows a primary',
   knowsNone: 'knows no primary',
@@ -18,89 +21,94 @@ const WORDS: Manner['words'] = {
   otherLeads: (node, lead) => `${node} is not the primary; ${lead} is`,
 }
 
-export class PrimaryClient extends LedClient {
-  #given: Settings
+export class PrimaryClient extends LeaderClient {
+  #settings: Settings
   #options: PrimaryOptions
   readonly #monitors: readonly EndpointId[]
-  #wroteUs = Number.NEGATIVE_INFINITY
-  /** How far the log went that it has seen anything of. */
-  #seen: Seen = { term: 0, index: 0 }
-  /** reads=sticky: where it reads. */
-  #usual: EndpointId | null = null
-  /** The ids of the promote operations that no deciding monitor has answered yet. */
-  readonly #unanswered = new Set<number>()
+  #lastWriteUs = Number.NEGATIVE_INFINITY
+  /** The highest log position that this client has observed, for `reads=position`. */
+  #seenPosition: SeenPosition = { term: 0, index: 0 }
+  #stickyServer: EndpointId | null = null
+  /** The ids of the promote operations that no active monitor has answered yet. */
+  readonly #unansweredPromotes = new Set<number>()
   #promoteId: number | null = null
 
-  constructor(options: ClientRoleOptions) {
-    const given = readOptions(options.settings)
-    // A change of the primary takes as long as the lease. Who waited for that after each lost message would wait for seconds, time and again.
-    const patienceUs = given.silenceUs / 2
-    super(options, { mode: 'primary', gapUs: [patienceUs, patienceUs], changes: CHANGES, words: WORDS })
-    this.#given = options.settings
-    this.#options = given
+  constructor(options: ClientMachineOptions) {
+    const parsed = parsePrimaryOptions(options.settings)
+    // Retry well before a failover would end: that takes a whole lease, and waiting so long after every lost message would stall for
+    // seconds.
+    const retryIntervalUs = parsed.silenceUs / 2
+    super(options, {
+      mode: 'primary',
+      failoverUs: [retryIntervalUs, retryIntervalUs],
+      membershipOperations: PRIMARY_ADMIN_OPERATIONS,
+      phrases: LABELS,
+    })
+    this.#settings = options.settings
+    this.#options = parsed
     this.#monitors = monitorIds(options.settings)
   }
 
-  /** What modes share says `no-leader` where a server names the one to ask. */
+  /** Rewrites results in this mode's terms: the shared client's `no-leader` becomes `no-primary`. */
   override step(input: StepInput): Output {
     const output = super.step(input)
     return { ...output, results: output.results.map((result) => this.#reword(result)) }
   }
 
   #reword(result: OperationResult): OperationResult {
-    if (this.#unanswered.delete(result.id)) {
+    if (this.#unansweredPromotes.delete(result.id)) {
       const who = this.#monitors.length === 1 ? 'the monitor does not answer' : 'no majority of the monitors answers'
       return { ...result, why: `${who}: try recover` }
     }
-    return result.code === 'no-leader' ? { ...result, code: WORDS.code } : result
+    return result.code === 'no-leader' ? { ...result, code: LABELS.code } : result
   }
 
   protected override receive(from: EndpointId, raw: unknown): void {
-    if (this.#promoteId !== null && this.#unanswered.size > 0 && parseReply(raw)?.type === 'change-reply')
-      this.#unanswered.delete(this.#promoteId)
+    if (this.#promoteId !== null && this.#unansweredPromotes.size > 0 && parseNodeReply(raw)?.type === 'change-reply')
+      this.#unansweredPromotes.delete(this.#promoteId)
     super.receive(from, raw)
   }
 
-  protected override set(name: string, value: string): void {
-    this.#given = { ...this.#given, [name]: value }
-    this.#options = readOptions(this.#given)
+  protected override onSettingChanged(name: string, value: string): void {
+    this.#settings = { ...this.#settings, [name]: value }
+    this.#options = parsePrimaryOptions(this.#settings)
   }
 
-  protected override targetOf(job: Job): EndpointId | null {
+  protected override targetOf(job: PendingOperation): EndpointId | null {
     const { f, via } = job.operation
     if (job.isChange && job.target === null) {
       this.#promoteId = job.operation.id
-      this.#unanswered.add(job.operation.id)
+      this.#unansweredPromotes.add(job.operation.id)
     }
-    // Of several monitors one decides, and the others say no.
-    if (job.isChange) return this.#monitors[(job.refusals + job.silences) % this.#monitors.length] ?? null
-    if (f !== 'get') this.#wroteUs = this.nowUs
-    // A copy that is behind says so, and then the primary is asked.
-    const readsCopies = f === 'get' && via === undefined && job.refusals === 0 && this.#mayReadCopies()
-    return readsCopies ? this.#copy(job) : super.targetOf(job)
+    // Try the monitors in turn, since standbys refuse requests.
+    if (job.isChange) return this.#monitors[(job.refusals + job.timeouts) % this.#monitors.length] ?? null
+    if (f !== 'get') this.#lastWriteUs = this.nowUs
+    // A replica that is behind refuses the read, and the retry goes to the primary.
+    const readsReplica = f === 'get' && via === undefined && job.refusals === 0 && this.#canReadFromReplicas()
+    return readsReplica ? this.#pickReadServer(job) : super.targetOf(job)
   }
 
-  #mayReadCopies(): boolean {
+  #canReadFromReplicas(): boolean {
     const { reads, ownWritesUs } = this.#options
-    if (reads === 'own-writes') return this.nowUs - this.#wroteUs >= ownWritesUs
+    if (reads === 'own-writes') return this.nowUs - this.#lastWriteUs >= ownWritesUs
     return reads !== 'primary'
   }
 
-  #copy(job: Job): EndpointId | null {
-    if (this.#options.reads !== 'sticky') return this.route.anyone()
-    const isSilent = job.silences > 0 || (this.#usual !== null && !this.route.mayAsk(this.#usual))
-    if (this.#usual === null || isSilent) this.#usual = this.route.anyone()
-    return this.#usual
+  #pickReadServer(job: PendingOperation): EndpointId | null {
+    if (this.#options.reads !== 'sticky') return this.router.randomMember()
+    const isSilent = job.timeouts > 0 || (this.#stickyServer !== null && !this.router.canReach(this.#stickyServer))
+    if (this.#stickyServer === null || isSilent) this.#stickyServer = this.router.randomMember()
+    return this.#stickyServer
   }
 
-  protected override readExtras(): { readonly seen?: Seen } {
-    return this.#options.reads === 'position' ? { seen: this.#seen } : {}
+  protected override readExtras(): { readonly seen?: SeenPosition } {
+    return this.#options.reads === 'position' ? { seen: this.#seenPosition } : {}
   }
 
-  /** A later epoch counts more than a later entry: what it does not have is gone. */
-  protected override learn({ at }: Extract<NodeReply, { type: 'reply' }>): void {
+  /** Positions compare by epoch first, because entries that a later epoch lacks are lost for good. */
+  protected override onReply({ at }: Extract<NodeReply, { type: 'reply' }>): void {
     if (at === undefined) return
-    const { term, index } = this.#seen
-    if (at.term > term || (at.term === term && at.index > index)) this.#seen = at
+    const { term, index } = this.#seenPosition
+    if (at.term > term || (at.term === term && at.index > index)) this.#seenPosition = at
   }
 }

@@ -1,63 +1,65 @@
-/** What the primary does beside being a server: who gets its log, who waits for an answer, and how far all that counts have come. */
+/** The volatile state of a server while it is the primary: follower progress, pending replies and the commit index. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { NodeReply } from '../led/messages.ts'
 import { followersIn } from './role-map.ts'
-import { Shipment } from './shipment.ts'
+import { FollowerProgress } from './shipment.ts'
 import type { ServerState } from './state.ts'
 
-/** Held back until every server that counts has the log up to `index`. */
-export interface Pending {
+/** A client reply that is held until the log is committed up to `index`. */
+export interface PendingReply {
   readonly client: EndpointId
   readonly reply: Extract<NodeReply, { type: 'reply' }>
   readonly attempt: number
   readonly index: number
-  /** Without a lease: the round that backups have to answer, so that none of them follows another primary. */
+  /** The heartbeat round that all backups must acknowledge before a read without a lease is answered; otherwise 0. */
   readonly round: number
   readonly isWrite: boolean
 }
 
-/** More clients than this do not wait at a time. */
-export const MOST_PENDING = 20_000
+/** Maximum number of held replies; further requests are refused as overloaded. */
+export const MAX_PENDING_REPLIES = 20_000
 
-export class Duty {
-  /** The monitor has answered a ping of this primary. Before that it serves nobody, also with lease=off. */
+export class PrimaryState {
+  /** Whether the monitor has confirmed this primary. Until then it serves no client, even with `lease=off`. */
   isConfirmed = false
-  /** Where its log ended when it learned of this epoch: what was answered before is up to there. */
-  beganAt = 0
-  readonly shipments = new Map<EndpointId, Shipment>()
+  /** The last log index when the current epoch began. All writes acknowledged in earlier epochs are at or below it. */
+  epochStartIndex = 0
+  readonly followers = new Map<EndpointId, FollowerProgress>()
   round = 0
   nextRoundUs = 0
-  /** When the newest round for reads began. */
-  roundAtUs = -1
-  readonly pending: Pending[] = []
-  /** Every server that counts has the log up to here. It never goes back: who came to count later has to catch up before it may replace anybody. */
-  settled = 0
-  /** replication=semi: since when an entry waits for a backup; and whether it has waited too long, so that the primary answers alone. */
+  readRoundStartUs = -1
+  readonly pending: PendingReply[] = []
+  /**
+   * The highest index replicated as the replication mode requires. It never decreases: a backup that is added later must catch up before it
+   * can be promoted.
+   */
+  commitIndex = 0
+  /** With `replication=semi`, since when an entry has been waiting for a backup. */
   waitingSinceUs: number | null = null
-  alone = false
+  isSemiSyncDegraded = false
 }
 
-/** After each new role map: whoever is the primary by it has a duty. */
-export function takeDuty(state: ServerState): void {
+/** Creates or updates the primary's state after a new role map, if the map names this server as the primary. */
+export function updatePrimaryState(state: ServerState): void {
   const { map, log, id } = state
-  if (map.primary !== id || map.life !== state.life || state.lost) return
-  const duty = state.duty ?? new Duty()
-  if (state.duty === null) {
+  if (map.primary !== id || map.life !== state.incarnation || state.lost) return
+  const primaryState = state.primaryState ?? new PrimaryState()
+  if (state.primaryState === null) {
     state.promised = log.last
     state.emit('became-primary', { epoch: map.epoch, last: log.last })
   }
-  state.duty = duty
-  duty.beganAt = log.last
-  const followers = followersIn(map)
-  for (const follower of duty.shipments.keys()) if (!followers.includes(follower)) duty.shipments.delete(follower)
-  for (const follower of followers) {
-    const known = duty.shipments.get(follower)
-    const counts = map.backups.includes(follower)
-    // Whoever counts no more may have lost its disk: what it said before is worth nothing.
-    if (known === undefined || (known.counts && !counts))
-      duty.shipments.set(follower, new Shipment(follower, log.last + 1, state.nowUs, counts))
-    else known.counts = counts
+  state.primaryState = primaryState
+  primaryState.epochStartIndex = log.last
+  const followerIds = followersIn(map)
+  for (const follower of primaryState.followers.keys()) if (!followerIds.includes(follower)) primaryState.followers.delete(follower)
+  for (const follower of followerIds) {
+    const existing = primaryState.followers.get(follower)
+    const isBackup = map.backups.includes(follower)
+    // Reset the progress of a removed backup, which may have lost its disk.
+    if (existing === undefined || (existing.isBackup && !isBackup))
+      primaryState.followers.set(follower, new FollowerProgress(follower, log.last + 1, state.nowUs, isBackup))
+    else existing.isBackup = isBackup
   }
-  // Whoever follows should hear of it at once.
-  duty.nextRoundUs = state.nowUs
+  // Announce the new role map to the followers at once.
+  primaryState.nextRoundUs = state.nowUs
 }

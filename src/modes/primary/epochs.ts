@@ -1,64 +1,62 @@
 /**
- * In which epoch each entry of a log was written. An epoch has one primary, which writes its entries one after the other: two logs that have
- * the same epoch at an index are the same up to there.
+ * Records the epoch in which each log entry was written. An epoch has a single primary, so two logs with the same epoch at an index are
+ * identical up to that index (like Raft's Log Matching property).
  */
 import { assert } from '../../machine/assert.ts'
 
-/** An epoch, and the first entry that was written in it. */
-export type Began = readonly [epoch: number, index: number]
+/** An epoch and the index of its first entry. */
+export type EpochStart = readonly [epoch: number, index: number]
 
-/** Older ones are forgotten: whoever is so far behind gets the whole store. */
-export const MOST_EPOCHS = 200
+/** Older epochs are forgotten; a follower that far behind gets a snapshot. */
+export const MAX_EPOCHS = 200
 
-export class Epochs {
-  #began: Began[] = []
+export class EpochHistory {
+  #starts: EpochStart[] = []
 
-  constructor(began: readonly Began[] = []) {
-    this.#began = [...began]
+  constructor(began: readonly EpochStart[] = []) {
+    this.#starts = [...began]
   }
 
-  get list(): readonly Began[] {
-    return this.#began
+  get list(): readonly EpochStart[] {
+    return this.#starts
   }
 
-  /** The entry at this index, which is the next, is of this epoch. */
   append(epoch: number, index: number): void {
-    const newest = this.#began.at(-1)
+    const newest = this.#starts.at(-1)
     assert(newest === undefined || epoch >= newest[0], `epoch ${epoch} at ${index} falls behind epoch ${newest?.[0]}`)
     if (newest?.[0] === epoch) return
-    this.#began.push([epoch, index])
-    if (this.#began.length > MOST_EPOCHS) this.#began.shift()
+    this.#starts.push([epoch, index])
+    if (this.#starts.length > MAX_EPOCHS) this.#starts.shift()
   }
 
-  /** 0 before the first entry; null where nobody knows any more. */
+  /** Returns the epoch of an entry: 0 for index 0, and null if the epoch has been forgotten. */
   at(index: number): number | null {
     if (index === 0) return 0
-    for (let i = this.#began.length - 1; i >= 0; i--) {
-      const began = this.#began[i]
+    for (let i = this.#starts.length - 1; i >= 0; i--) {
+      const began = this.#starts[i]
       if (began !== undefined && began[1] <= index) return began[0]
     }
     return null
   }
 
-  /** The last entry, of a log up to `last`, that was written in this epoch or before it. */
-  lastUntil(epoch: number, last: number): number {
-    const next = this.#began.find(([one]) => one > epoch)
+  /** Returns the last index, at most `last`, that was written in this epoch or an earlier one. */
+  lastIndexThroughEpoch(epoch: number, last: number): number {
+    const next = this.#starts.find(([startEpoch]) => startEpoch > epoch)
     return next === undefined ? last : Math.min(last, next[1] - 1)
   }
 
-  /** Of the entries up to this one. */
-  upTo(index: number): readonly Began[] {
-    return this.#began.filter(([, first]) => first <= index)
+  upTo(index: number): readonly EpochStart[] {
+    return this.#starts.filter(([, first]) => first <= index)
   }
 
-  /** The last entry that a log up to `last` with these epochs shares with one up to `otherLast` with those. */
-  sharedWith(last: number, other: Epochs, otherLast: number): number {
-    // Within an epoch both have the same entries, so only where epochs begin can they part.
+  /** Returns the last index at which two logs agree, given their epoch histories and last indexes. */
+  commonPrefixLength(last: number, other: EpochHistory, otherLast: number): number {
+    // Logs can diverge only at an epoch boundary, so step back one epoch at a time.
     for (let index = Math.min(last, otherLast); index > 0; ) {
-      const [mine, theirs] = [this.at(index), other.at(index)]
-      if (mine === null || theirs === null) return 0
-      if (mine === theirs) return index
-      const [newer] = (mine > theirs ? this : other).#began.filter(([epoch]) => epoch === Math.max(mine, theirs))
+      const [ownEpoch, otherEpoch] = [this.at(index), other.at(index)]
+      if (ownEpoch === null || otherEpoch === null) return 0
+      if (ownEpoch === otherEpoch) return index
+      const [newer] = (ownEpoch > otherEpoch ? this : other).#starts.filter(([epoch]) => epoch === Math.max(ownEpoch, otherEpoch))
       index = Math.min(index, newer?.[1] ?? 1) - 1
     }
     return 0

@@ -1,16 +1,16 @@
-/** A server that is not the primary: it takes the primary's log, entry by entry, and says where its own ends. */
+/** The follower's side of log shipping: it appends and applies the primary's entries, and acknowledges its durable log position. */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import type { PeerMessage } from './messages.ts'
-import { decodeEntry, type Entry } from './record.ts'
-import { learnMap } from './roles.ts'
+import type { PrimaryPeerMessage } from './messages.ts'
+import { decodeEntry, type PrimaryLogEntry } from './record.ts'
+import { applyRoleMap } from './roles.ts'
 import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
-type Ship = Extract<PeerMessage, { type: 'ship' }>
+type ShipMessage = Extract<PrimaryPeerMessage, { type: 'ship' }>
 
-/** Whether what comes from a primary of this epoch counts here. Whoever has been replaced is told. */
+/** Fencing: whether to accept a message from a primary of this epoch. A deposed primary is sent the newer role map. */
 export function isFromPrimary(state: ServerState, from: EndpointId, epoch: number): boolean {
   const { map, options } = state
   if (epoch < map.epoch && options.fencing && state.bug !== 'accept-old-epoch') {
@@ -22,62 +22,61 @@ export function isFromPrimary(state: ServerState, from: EndpointId, epoch: numbe
     state.drop('not-the-primary')
     return false
   }
-  // Who is what will come with the next round.
+  // Ignore messages of a newer epoch until its role map arrives with the next heartbeat.
   return epoch <= map.epoch
 }
 
-export function handleShip(state: ServerState, from: EndpointId, ship: Ship): void {
-  // Without fencing a primary believes nobody but the monitor that there is another one.
-  if (ship.map !== undefined && (state.duty === null || state.options.fencing)) learnMap(state, ship.map)
+export function handleShip(state: ServerState, from: EndpointId, ship: ShipMessage): void {
+  // With `fencing=off`, a primary learns of its replacement only from the monitor.
+  if (ship.map !== undefined && (state.primaryState === null || state.options.fencing)) applyRoleMap(state, ship.map)
   if (!isFromPrimary(state, from, ship.epoch)) return
   if (ship.epoch < state.map.epoch) {
-    answerByNumber(state, from, ship)
+    ackWithoutFencing(state, from, ship)
     return
   }
-  if (ship.serves === true) state.heardServingUs = state.nowUs
-  takeEntries(state, ship)
-  const { log, life } = state
-  const claims = state.bug === 'ack-by-position' ? Math.max(log.last, ship.prevIndex) : log.last
-  const lastEpoch = claims > log.last ? ship.prevEpoch : log.lastEpoch
-  state.sendDurably(from, { type: 'shipped', epoch: ship.epoch, round: ship.round, last: claims, lastEpoch, life })
+  if (ship.serves === true) state.lastServingHeartbeatUs = state.nowUs
+  appendAndApply(state, ship)
+  const { log, incarnation } = state
+  const reportedLast = state.bug === 'ack-by-position' ? Math.max(log.last, ship.prevIndex) : log.last
+  const lastEpoch = reportedLast > log.last ? ship.prevEpoch : log.lastEpoch
+  state.sendDurably(from, { type: 'shipped', epoch: ship.epoch, round: ship.round, last: reportedLast, lastEpoch, life: incarnation })
 }
 
-function takeEntries(state: ServerState, ship: Ship): void {
-  const taken = appendEntries(state, ship)
-  if (state.bug === 'apply-out-of-order') taken.reverse()
-  for (const entry of taken) state.apply(entry)
+function appendAndApply(state: ServerState, ship: ShipMessage): void {
+  const appended = appendEntries(state, ship)
+  if (state.bug === 'apply-out-of-order') appended.reverse()
+  for (const entry of appended) state.apply(entry)
 }
 
-/** Answers with those that are new here. */
-function appendEntries(state: ServerState, { prevIndex, prevEpoch, entries }: Ship): Entry[] {
+function appendEntries(state: ServerState, { prevIndex, prevEpoch, entries }: ShipMessage): PrimaryLogEntry[] {
   const { log } = state
-  const taken: Entry[] = []
-  // Something before them is missing, or another entry stands there: the primary sees it from where this log ends.
-  if (log.epochAt(prevIndex) !== prevEpoch) return taken
+  const appended: PrimaryLogEntry[] = []
+  // The log has a gap or a conflict before these entries. The primary detects this from the position in the acknowledgement.
+  if (log.epochAt(prevIndex) !== prevEpoch) return appended
   for (const bytes of entries) {
     const entry = decodeEntry(bytes)
     if (entry === null) {
       state.drop('malformed-entry')
-      return taken
+      return appended
     }
     if (entry.index <= log.last) {
-      if (log.epochAt(entry.index) !== entry.epoch) return taken
+      if (log.epochAt(entry.index) !== entry.epoch) return appended
       continue
     }
-    if (entry.index !== log.last + 1 || entry.epoch < log.lastEpoch) return taken
+    if (entry.index !== log.last + 1 || entry.epoch < log.lastEpoch) return appended
     state.append(entry)
-    taken.push(entry)
+    appended.push(entry)
   }
-  return taken
+  return appended
 }
 
 /**
- * `fencing=off`: nobody looks at the epoch. A server that has an entry of that number takes the old primary's for the same one, and says that it
- * has it; so the old primary answers its client, and the write is nowhere.
+ * With `fencing=off`, a follower acknowledges a deposed primary's entry if it has any entry at that index. The old primary then
+ * acknowledges a write that is lost.
  */
-function answerByNumber(state: ServerState, from: EndpointId, { epoch, round, prevIndex, prevEpoch, entries }: Ship): void {
+function ackWithoutFencing(state: ServerState, from: EndpointId, { epoch, round, prevIndex, prevEpoch, entries }: ShipMessage): void {
   const newest = decodeEntry(entries.at(-1) ?? new Uint8Array())
   const end = { last: newest?.index ?? prevIndex, lastEpoch: newest?.epoch ?? prevEpoch }
   if (end.last > state.log.last) return
-  state.sendDurably(from, { type: 'shipped', epoch, round, ...end, life: state.life })
+  state.sendDurably(from, { type: 'shipped', epoch, round, ...end, life: state.incarnation })
 }

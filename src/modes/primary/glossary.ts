@@ -1,7 +1,7 @@
-/** The words of primary mode, in the order in which one would learn them. */
-import type { Term } from '../mode.ts'
+/** The glossary of primary mode, in learning order. */
+import type { GlossaryEntry } from '../mode.ts'
 
-export const glossary: readonly Term[] = [
+export const glossary: readonly GlossaryEntry[] = [
   { word: 'primary', means: 'the one server that takes writes; it sends them to the backups in the order in which it took them' },
   { word: 'backup', means: 'a server that has what the primary wrote, and can take its place' },
   { word: 'monitor', means: 'the process v0 that watches the servers, and says which of them is the primary' },

@@ -17,7 +17,6 @@ export class GrantedLeases {
     this.#endUs = Math.max(this.#endUs, nowUs + leaseUs)
   }
 
-  /** The holder has stepped down, or its lease is over. */
   release(): void {
     this.#endUs = 0
     this.#inheritedEndUs = 0
@@ -31,7 +30,10 @@ export class GrantedLeases {
     return nowUs < this.#inheritedEndUs
   }
 
-  /** The bound to store in place of `storedUs`. It rises before a longer lease is granted, and falls once the longer leases have run down. */
+  /**
+   * Returns the lease bound to persist in place of `storedUs`. It rises before a longer lease is granted, and falls once the longer leases
+   * have expired.
+   */
   bound(nowUs: number, storedUs: number, leaseUs: number): number {
     return this.remainingUs(nowUs) <= leaseUs ? leaseUs : Math.max(storedUs, leaseUs)
   }

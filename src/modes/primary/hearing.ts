@@ -1,98 +1,96 @@
-/** What the monitor has heard of each server, how long ago, and whose log is the longest by that. */
+/** The monitor's failure detector: the last ping of each server, and the comparison of their logs. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber } from '../../machine/ids.ts'
+import { compareIds } from '../../machine/ids.ts'
 import type { Ping } from './messages.ts'
 import type { PrimaryOptions } from './settings.ts'
 
-interface Heard {
+interface LastPing {
   readonly ping: Ping
   readonly atUs: number
 }
 
-/** A monitor that stood still for so long has heard nobody meanwhile, and that is not their fault. As a part of `silence`. */
-const STALL_SHARE = 0.5
+/** A stall of the monitor longer than this fraction of `silence` restarts the listening period, so that no server is blamed for it. */
+const STALL_FRACTION = 0.5
 
-export class Hearing {
-  readonly #heard = new Map<EndpointId, Heard>()
-  /** By server: the last ping of the earlier incarnation that had the most complete log. */
+export class FailureDetector {
+  readonly #lastPings = new Map<EndpointId, LastPing>()
+  /** Each server's last ping from the earlier incarnation that had the most complete log. */
   readonly #beforeRestart = new Map<EndpointId, Ping>()
   #nowUs = 0
-  /** Nobody was heard before. */
   #listeningSinceUs = 0
-  /** It stood still from then until `#listeningSinceUs`: what it reads right after that may be as old. */
-  #deafSinceUs = 0
+  /** When the monitor's last stall began. Pings read right after a stall may be that old. */
+  #stallStartUs = 0
 
   readonly #options: () => Pick<PrimaryOptions, 'silenceUs' | 'pingUs'>
 
-  /** `options`: as they are now. */
+  /** `options` is a function because the settings can change at run time. */
   constructor(options: () => Pick<PrimaryOptions, 'silenceUs' | 'pingUs'>) {
     this.#options = options
   }
 
-  begin(): void {
-    this.#heard.clear()
+  reset(): void {
+    this.#lastPings.clear()
     this.#beforeRestart.clear()
     this.#listeningSinceUs = this.#nowUs
-    this.#deafSinceUs = this.#nowUs
+    this.#stallStartUs = this.#nowUs
   }
 
-  at(nowUs: number): void {
-    if (nowUs - this.#nowUs > this.#options().silenceUs * STALL_SHARE) {
+  advanceTo(nowUs: number): void {
+    if (nowUs - this.#nowUs > this.#options().silenceUs * STALL_FRACTION) {
       this.#listeningSinceUs = nowUs
-      this.#deafSinceUs = this.#nowUs
+      this.#stallStartUs = this.#nowUs
     }
     this.#nowUs = nowUs
   }
 
-  /** For so long it has been listening. */
-  get sinceUs(): number {
+  get listeningForUs(): number {
     return this.#nowUs - this.#listeningSinceUs
   }
 
-  /** False: a late one, which tells of the past. */
-  hear(from: EndpointId, ping: Ping): boolean {
-    const known = this.pingOf(from)
-    if (known !== null && (ping.life < known.life || (ping.life === known.life && ping.sentUs < known.sentUs))) return false
-    if (known !== null && ping.life > known.life && !this.hasLostTail(from)) this.#beforeRestart.set(from, known)
-    this.#heard.set(from, { ping, atUs: this.sinceUs < this.#options().pingUs ? this.#deafSinceUs : this.#nowUs })
+  /** Returns false for a ping that is older than one already recorded. */
+  recordPing(from: EndpointId, ping: Ping): boolean {
+    const previous = this.pingOf(from)
+    if (previous !== null && (ping.life < previous.life || (ping.life === previous.life && ping.sentUs < previous.sentUs))) return false
+    if (previous !== null && ping.life > previous.life && !this.hasLostTail(from)) this.#beforeRestart.set(from, previous)
+    this.#lastPings.set(from, { ping, atUs: this.listeningForUs < this.#options().pingUs ? this.#stallStartUs : this.#nowUs })
     return true
   }
 
-  /** 0: never. */
-  heardUs(id: EndpointId): number {
-    return this.#heard.get(id)?.atUs ?? 0
+  /** Returns 0 if the server has never pinged. */
+  lastPingUs(id: EndpointId): number {
+    return this.#lastPings.get(id)?.atUs ?? 0
   }
 
-  /** It was heard lately, or has not had the time to say anything. */
-  hears(id: EndpointId): boolean {
-    return this.#nowUs - Math.max(this.heardUs(id), this.#listeningSinceUs) < this.#options().silenceUs
+  /** Whether the server pinged within `silence`, or the monitor has not been listening for that long yet. */
+  isAlive(id: EndpointId): boolean {
+    return this.#nowUs - Math.max(this.lastPingUs(id), this.#listeningSinceUs) < this.#options().silenceUs
   }
 
-  /** A ping comes at least once in this time, unless it is lost or late, or the server is dead. */
-  hasJustHeard(id: EndpointId): boolean {
-    return this.#nowUs - this.heardUs(id) < this.#options().silenceUs / 2
+  /** Whether the server pinged within half of `silence`, which is at least one ping interval. */
+  wasHeardRecently(id: EndpointId): boolean {
+    return this.#nowUs - this.lastPingUs(id) < this.#options().silenceUs / 2
   }
 
   pingOf(id: EndpointId): Ping | null {
-    return this.#heard.get(id)?.ping ?? null
+    return this.#lastPings.get(id)?.ping ?? null
   }
 
-  isLost(id: EndpointId): boolean {
+  hasLostDisk(id: EndpointId): boolean {
     return this.pingOf(id)?.lost === true
   }
 
-  /** Its log is shorter than it was before a restart: a power cut took entries that it had reported as stored (sync=never). */
+  /** Whether the server's log is shorter than before a restart: a power cut lost entries that it had reported as stored (`sync=never`). */
   hasLostTail(id: EndpointId): boolean {
     return compareLogEnds(this.pingOf(id), this.#beforeRestart.get(id) ?? null) < 0
   }
 
-  /** Its log is the reference from now on, whatever it held before. */
-  forgetTail(id: EndpointId): void {
+  /** Accepts the server's current log as authoritative, whatever it held before a restart. */
+  clearLostTail(id: EndpointId): void {
     this.#beforeRestart.delete(id)
   }
 
   compare(a: EndpointId, b: EndpointId): number {
-    return this.compareLogs(a, b) || byNumber(b, a)
+    return this.compareLogs(a, b) || compareIds(b, a)
   }
 
   compareLogs(a: EndpointId, b: EndpointId): number {
@@ -100,7 +98,7 @@ export class Hearing {
   }
 }
 
-/** The epoch of the last entry counts first: a deposed primary may have appended any number of entries that nobody acknowledged. */
-function compareLogEnds(one: Ping | null, other: Ping | null): number {
-  return (one?.lastEpoch ?? 0) - (other?.lastEpoch ?? 0) || (one?.last ?? 0) - (other?.last ?? 0)
+/** Compares by the last entry's epoch first, because a deposed primary may have appended any number of unacknowledged entries. */
+function compareLogEnds(a: Ping | null, b: Ping | null): number {
+  return (a?.lastEpoch ?? 0) - (b?.lastEpoch ?? 0) || (a?.last ?? 0) - (b?.last ?? 0)
 }

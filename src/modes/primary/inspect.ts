@@ -1,75 +1,75 @@
-/** What screens, health, `expect` and invariants may ask a server. Answers are plain data of at most 64 KB and change nothing. */
+/** Answers the read-only queries of screens, health checks, `expect` and invariants. Each answer is plain data of at most 64 KB. */
 import { unreachable } from '../../machine/assert.ts'
 import type { EndpointId, InspectQuery } from '../../machine/contract.ts'
-import { chain, EMPTY_DIGEST, showDigest } from '../led/digest.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest } from '../led/digest.ts'
 import { utf8Length } from '../limits.ts'
-import { mayServe } from './lease.ts'
-import type { Mark } from './log.ts'
-import type { Entry } from './record.ts'
+import { canServe } from './lease.ts'
+import type { LogChecksum } from './log.ts'
+import type { PrimaryLogEntry } from './record.ts'
 import type { RoleMap } from './role-map.ts'
 import type { ServerState } from './state.ts'
 
-export type Role = 'primary' | 'backup' | 'joining' | 'replica' | 'waiting'
+export type PrimaryRole = 'primary' | 'backup' | 'joining' | 'replica' | 'waiting'
 
 export interface FollowerStatus {
   readonly id: EndpointId
   readonly match: number
-  /** It answered lately. */
+  /** Whether the follower replied within `silence`. */
   readonly isHeard: boolean
-  /** It gets the store as a whole: so many of so many chunks. */
+  /** Progress of the snapshot that is being sent to the follower, or null. */
   readonly copy: { readonly chunks: number; readonly of: number } | null
 }
 
-export interface ServerStatus {
-  readonly role: Role
+export interface PrimaryNodeStatus {
+  readonly role: PrimaryRole
   readonly epoch: number
   readonly map: RoleMap
-  /** The servers that are only there to be read. */
+  /** The read replicas. */
   readonly replicas: readonly EndpointId[]
   readonly lost: boolean
   readonly last: number
   readonly lastEpoch: number
-  /** Where its log begins in memory. */
+  /** The first log index still in memory. */
   readonly first: number
-  /** The last entry on its disk. */
+  /** The last durable log index. */
   readonly durable: number
-  /** The primary: every server that counts has the log up to here. */
+  /** The commit index; 0 unless this server is the primary. */
   readonly settled: number
-  /** The primary answers clients now. */
+  /** Whether this server is a primary that currently serves clients. */
   readonly serves: boolean
-  /** What is left of its lease, in milliseconds; null without one. */
+  /** Remaining lease time; null if the server is not the primary or leases are off. */
   readonly leaseMs: number | null
-  /** replication=semi: it answers alone, since no backup does. */
+  /** Whether semi-synchronous replication has fallen back to asynchronous. */
   readonly alone: boolean
   readonly followers: readonly FollowerStatus[]
-  /** Entries that it had to give up, and how many of them it had answered. */
+  /** Number of entries discarded after a failover; `discardedAnswered` counts those that had been acknowledged to clients. */
   readonly discarded: number
   readonly discardedAnswered: number
   readonly answered: number
   readonly reads: number
   readonly digest: string
-  readonly marks: readonly Mark[]
-  /** The epochs of the newest entries as runs, oldest first. */
+  readonly marks: readonly LogChecksum[]
+  /** The epochs of the newest entries, run-length encoded, oldest first. */
   readonly tail: readonly (readonly [epoch: number, count: number])[]
   readonly sessionDigest: string
   readonly life: number
   readonly dropped: Readonly<Record<string, number>>
 }
 
-const MOST_LINES = 200
-const MOST_LOG_BYTES = 48_000
-const LONGEST_VALUE = 120
-/** As many entries as a row on a wide screen has cells. */
-const MOST_TAIL = 64
+const MAX_LINES = 200
+const MAX_LOG_BYTES = 48_000
+const MAX_VALUE_CHARACTERS = 120
+/** Number of entries in `tail`: as many as a row on a wide screen has cells. */
+const MAX_TAIL_ENTRIES = 64
 
 export function inspect(state: ServerState, query: InspectQuery): unknown {
   switch (query.what) {
     case 'status':
       return status(state)
     case 'log':
-      return logLines(state, query.from, query.limit ?? MOST_LINES)
+      return logLines(state, query.from, query.limit ?? MAX_LINES)
     case 'peek':
-      return { key: query.key, value: fitting(state.store.read(query.key)), applied: state.log.last }
+      return { key: query.key, value: truncateForReply(state.store.read(query.key)), applied: state.log.last }
     case 'mode':
       return query.about === 'store' ? digestOf(state) : null
     default:
@@ -79,20 +79,20 @@ export function inspect(state: ServerState, query: InspectQuery): unknown {
 
 function digestOf({ store, log }: ServerState): { readonly applied: number; readonly digest: string } {
   let digest = EMPTY_DIGEST
-  for (const part of store.snapshot()) digest = chain(digest, part)
-  return { applied: log.last, digest: showDigest(digest) }
+  for (const record of store.snapshot()) digest = extendDigest(digest, record)
+  return { applied: log.last, digest: formatDigest(digest) }
 }
 
-function roleOf({ id, map, replicas }: ServerState): Role {
+function roleOf({ id, map, replicas }: ServerState): PrimaryRole {
   if (map.epoch === 0) return 'waiting'
   if (map.primary === id) return 'primary'
   if (map.backups.includes(id)) return 'backup'
   return replicas.includes(id) ? 'replica' : 'joining'
 }
 
-function status(state: ServerState): ServerStatus {
-  const { map, log, duty, options, leaseUntilUs, nowUs, store } = state
-  const hasLease = duty !== null && Number.isFinite(options.leaseUs)
+function status(state: ServerState): PrimaryNodeStatus {
+  const { map, log, primaryState, options, leaseUntilUs, nowUs, store } = state
+  const hasLease = primaryState !== null && Number.isFinite(options.leaseUs)
   return {
     role: roleOf(state),
     epoch: map.epoch,
@@ -103,32 +103,32 @@ function status(state: ServerState): ServerStatus {
     lastEpoch: log.lastEpoch,
     first: log.first,
     durable: log.durable,
-    settled: duty?.settled ?? 0,
-    serves: mayServe(state, 'answer'),
+    settled: primaryState?.commitIndex ?? 0,
+    serves: canServe(state, 'answer'),
     leaseMs: hasLease ? Math.max(0, Math.round((leaseUntilUs - nowUs) / 1_000)) || 0 : null,
-    alone: duty?.alone ?? false,
-    followers: [...(duty?.shipments.values() ?? [])].map(({ id, match, heardUs, sending }) => ({
+    alone: primaryState?.isSemiSyncDegraded ?? false,
+    followers: [...(primaryState?.followers.values() ?? [])].map(({ id, match, lastAckUs: heardUs, sending }) => ({
       id,
       match,
       isHeard: nowUs - heardUs < options.silenceUs,
-      copy: sending === null ? null : { chunks: sending.window.wanted ?? 0, of: sending.window.total },
+      copy: sending === null ? null : { chunks: sending.window.requested ?? 0, of: sending.window.total },
     })),
     discarded: state.discarded,
     discardedAnswered: state.discardedAnswered,
-    answered: state.answered,
+    answered: state.acknowledgedIndex,
     reads: state.reads,
     digest: log.digest,
     marks: log.marks.slice(-16),
     tail: tailOf(state),
     sessionDigest: store.sessionDigest,
-    life: state.life,
+    life: state.incarnation,
     dropped: Object.fromEntries(state.dropped),
   }
 }
 
-function tailOf({ log }: ServerState): ServerStatus['tail'] {
+function tailOf({ log }: ServerState): PrimaryNodeStatus['tail'] {
   const runs: [epoch: number, count: number][] = []
-  for (let index = Math.max(1, log.last - MOST_TAIL + 1); index <= log.last; index++) {
+  for (let index = Math.max(1, log.last - MAX_TAIL_ENTRIES + 1); index <= log.last; index++) {
     const epoch = log.epochAt(index) ?? 0
     const run = runs.at(-1)
     if (run?.[0] === epoch) run[1]++
@@ -137,41 +137,41 @@ function tailOf({ log }: ServerState): ServerStatus['tail'] {
   return runs
 }
 
-/** From `from` upward, or the newest; as many as fit. */
-function logLines({ log, duty }: ServerState, from: number | undefined, limit: number): unknown {
-  const count = Math.max(0, Math.min(limit, MOST_LINES, log.last - log.first + 1))
+/** Lists the entries starting at `from`, or the newest ones, up to the size limit. */
+function logLines({ log, primaryState }: ServerState, from: number | undefined, limit: number): unknown {
+  const count = Math.max(0, Math.min(limit, MAX_LINES, log.last - log.first + 1))
   const first = Math.max(log.first, from ?? log.last - count + 1)
   const indexes = Array.from({ length: Math.min(count, Math.max(0, log.last - first + 1)) }, (_, i) => first + i)
-  const settled = duty?.settled ?? log.last
+  const settled = primaryState?.commitIndex ?? log.last
   const lines = []
   let bytes = 0
-  // The newest end is what people ask for, so without `from` the oldest lines give way.
+  // Without `from`, go from newest to oldest, so that the size limit drops the oldest entries.
   for (const index of from === undefined ? indexes.reverse() : indexes) {
     const entry = log.entry(index)
     if (entry === null) continue
     const line = describeEntry(entry, index <= settled)
     bytes += utf8Length(JSON.stringify(line))
-    if (bytes > MOST_LOG_BYTES) break
+    if (bytes > MAX_LOG_BYTES) break
     lines.push(line)
   }
   return { first: log.first, last: log.last, commit: settled, entries: from === undefined ? lines.reverse() : lines }
 }
 
-function describeEntry({ index, epoch, command }: Entry, committed: boolean): unknown {
+function describeEntry({ index, epoch, command }: PrimaryLogEntry, committed: boolean): unknown {
   const write = command.kind === 'write' ? command : null
   const { session = null, serial = null, key = null, f: kind = command.kind } = write ?? {}
-  return { index, term: epoch, kind, key, value: shown(write?.value ?? null), client: command.client, session, serial, committed }
+  return { index, term: epoch, kind, key, value: formatValue(write?.value ?? null), client: command.client, session, serial, committed }
 }
 
-function shown(value: string | readonly [string | null, string | null] | null): string | null {
-  if (value === null || typeof value === 'string') return value === null ? null : cutTo(value, LONGEST_VALUE)
-  return value.map((side) => cutTo(side ?? 'none', LONGEST_VALUE)).join(' → ')
+function formatValue(value: string | readonly [string | null, string | null] | null): string | null {
+  if (value === null || typeof value === 'string') return value === null ? null : truncate(value, MAX_VALUE_CHARACTERS)
+  return value.map((side) => truncate(side ?? 'none', MAX_VALUE_CHARACTERS)).join(' → ')
 }
 
-function fitting(value: string | null): string | null {
-  return value === null || utf8Length(value) <= 60_000 ? value : cutTo(value, 15_000)
+function truncateForReply(value: string | null): string | null {
+  return value === null || utf8Length(value) <= 60_000 ? value : truncate(value, 15_000)
 }
 
-function cutTo(text: string, length: number): string {
+function truncate(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length - 1)}…`
 }

@@ -1,32 +1,32 @@
 /**
- * A server's log in memory: its newest entries, which followers that are late still need, and the epochs of all of them. The store has every
- * entry applied, so the old ones may go.
+ * A server's in-memory log: the newest entries, which lagging followers may still need, and the epoch history. Entries are applied on
+ * arrival, so old ones can be dropped.
  */
 import { assert } from '../../machine/assert.ts'
-import { chain, type Digest, EMPTY_DIGEST, readDigest, showDigest } from '../led/digest.ts'
-import { type Began, Epochs } from './epochs.ts'
-import type { Entry } from './record.ts'
+import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest, parseDigest } from '../led/digest.ts'
+import { EpochHistory, type EpochStart } from './epochs.ts'
+import type { PrimaryLogEntry } from './record.ts'
 
-interface Kept {
-  readonly entry: Entry
-  /** Where its record stands in the `log` stream. */
+interface StoredEntry {
+  readonly entry: PrimaryLogEntry
+  /** The position of the entry's record in the WAL. */
   readonly position: number
 }
 
-/** Of every so many entries a digest is kept for a while: logs are compared by them. */
-const MARK_EVERY = 8
-const MOST_MARKS = 64
+/** A checksum is recorded every this many entries, so that servers' logs can be compared. */
+const CHECKSUM_INTERVAL = 8
+const MAX_CHECKSUMS = 64
 
-/** A digest over the log up to an entry. */
-export type Mark = readonly [index: number, digest: string]
+/** A digest of the log up to an index. */
+export type LogChecksum = readonly [index: number, digest: string]
 
 export class ServerLog {
-  #kept: Kept[] = []
-  #epochs = new Epochs()
+  #entries: StoredEntry[] = []
+  #epochs = new EpochHistory()
   #last = 0
   #digest: Digest = EMPTY_DIGEST
-  #marks: Mark[] = []
-  /** Every entry up to here is on the disk. */
+  #marks: LogChecksum[] = []
+  /** The last index that is durable. */
   durable = 0
 
   get last(): number {
@@ -37,63 +37,63 @@ export class ServerLog {
     return this.#epochs.at(this.#last) ?? 0
   }
 
-  /** The first entry that is still here; the next one where none is. */
+  /** The first index still in memory; `last + 1` if there is none. */
   get first(): number {
-    return this.#last - this.#kept.length + 1
+    return this.#last - this.#entries.length + 1
   }
 
-  get epochs(): Epochs {
+  get epochs(): EpochHistory {
     return this.#epochs
   }
 
   get digest(): string {
-    return showDigest(this.#digest)
+    return formatDigest(this.#digest)
   }
 
-  get marks(): readonly Mark[] {
+  get marks(): readonly LogChecksum[] {
     return this.#marks
   }
 
-  /** Null for an index that it does not have, and where nobody knows any more. */
+  /** Returns null for an index beyond the log, or one whose epoch has been forgotten. */
   epochAt(index: number): number | null {
     return index > this.#last ? null : this.#epochs.at(index)
   }
 
-  entry(index: number): Entry | null {
-    return this.#kept[index - this.first]?.entry ?? null
+  entry(index: number): PrimaryLogEntry | null {
+    return this.#entries[index - this.first]?.entry ?? null
   }
 
-  append(entry: Entry, position: number): void {
+  append(entry: PrimaryLogEntry, position: number): void {
     assert(entry.index === this.#last + 1, `entry ${entry.index} leaves a gap after ${this.#last}`)
     this.#epochs.append(entry.epoch, entry.index)
     this.#last = entry.index
-    this.#digest = chain(this.#digest, entry.bytes)
-    this.#kept.push({ entry, position })
-    if (entry.index % MARK_EVERY === 0) this.#marks = [...this.#marks.slice(1 - MOST_MARKS), [entry.index, this.digest]]
+    this.#digest = extendDigest(this.#digest, entry.bytes)
+    this.#entries.push({ entry, position })
+    if (entry.index % CHECKSUM_INTERVAL === 0) this.#marks = [...this.#marks.slice(1 - MAX_CHECKSUMS), [entry.index, this.digest]]
   }
 
-  /** Records up to this position are on the disk. */
-  storedUpTo(position: number): void {
+  /** Advances `durable` to the last entry at or before this WAL position. */
+  markDurable(position: number): void {
     for (;;) {
-      const next = this.#kept[this.durable + 1 - this.first]
+      const next = this.#entries[this.durable + 1 - this.first]
       if (next === undefined || next.position > position) return
       this.durable++
     }
   }
 
-  /** No more than so many are kept, but for those from `needed` on. */
-  trim(most: number, needed: number): void {
-    const tooMany = Math.min(this.#kept.length - most, needed - this.first, this.durable + 1 - this.first)
-    // One by one would copy the rest each time.
-    if (tooMany > most / 4 || (tooMany > 0 && most < MARK_EVERY)) this.#kept.splice(0, tooMany)
+  /** Trims the log to about `maxEntries`, but never drops an entry that is not yet durable or is at or after `firstNeeded`. */
+  trim(maxEntries: number, firstNeeded: number): void {
+    const excess = Math.min(this.#entries.length - maxEntries, firstNeeded - this.first, this.durable + 1 - this.first)
+    // Trim in batches, because each splice copies the rest of the array.
+    if (excess > maxEntries / 4 || (excess > 0 && maxEntries < CHECKSUM_INTERVAL)) this.#entries.splice(0, excess)
   }
 
-  /** The store came as a whole: the log begins behind this entry. */
-  restartBehind(index: number, epochs: readonly Began[], digest: string): void {
-    this.#kept = []
-    this.#epochs = new Epochs(epochs)
+  /** Empties the log so that it continues after a snapshot that ends at `index`. */
+  resetToSnapshot(index: number, epochs: readonly EpochStart[], digest: string): void {
+    this.#entries = []
+    this.#epochs = new EpochHistory(epochs)
     this.#last = index
-    this.#digest = readDigest(digest)
+    this.#digest = parseDigest(digest)
     this.#marks = []
     this.durable = index
   }

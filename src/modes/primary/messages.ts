@@ -1,39 +1,52 @@
-/** What servers and the monitor say to each other, beside what clients ask (../led/messages.ts). Any datagram may be lost, late, doubled or out of order. */
+/** Messages between the servers and the monitor, and their parser. Any datagram may be lost, delayed, duplicated or reordered. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { CLIENT_SHAPES, type ClientMessage } from '../led/messages.ts'
-import { bytes, flag, type Holds, isCount, listOf, messageParser, node, optional, type Shape } from '../led/shapes.ts'
-import { type About, isAbout } from './record.ts'
+import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage } from '../led/messages.ts'
+import {
+  booleanField,
+  bytesField,
+  type FieldValidator,
+  isCount,
+  listOf,
+  type MessageSchema,
+  messageParser,
+  nodeIdField,
+  optional,
+} from '../led/shapes.ts'
+import { isSnapshotMetadata, type SnapshotMetadata } from './record.ts'
 import { isRoleMap, type RoleMap } from './role-map.ts'
 
-export type Life = readonly [id: EndpointId, life: number]
+export type ServerIncarnation = readonly [id: EndpointId, life: number]
 
-/** How a server is, told to the monitor. */
+/** A server's heartbeat to the monitor. */
 export interface Ping {
   readonly type: 'ping'
   readonly epoch: number
-  /** Where its log ends, on its disk. */
+  /** The sender's last durable log index. */
   readonly last: number
   readonly lastEpoch: number
   readonly lost: boolean
-  /** The last entry that clients may have been told of while this incarnation was last the primary. */
+  /** The highest index that may have been acknowledged to clients while this incarnation was last the primary. */
   readonly promised: number
   readonly life: number
-  /** On the server's own clock; comes back with the answer. */
+  /** The send time on the server's clock, echoed in the reply. */
   readonly sentUs: number
-  /** Of the primary: who has everything that it had when this epoch began; and who is close enough to count. */
+  /**
+   * From the primary only: the backups that have all entries from before this epoch. `near` lists the followers that lag little enough to
+   * become backups.
+   */
   readonly whole: readonly EndpointId[]
   readonly near: readonly EndpointId[]
-  /** Of the primary: in which life it heard each of the others last. */
-  readonly lives: readonly Life[]
-  /** Of the primary: those that do not answer it, though the monitor may hear them. */
+  /** From the primary only: the latest incarnation that it has seen of each follower. */
+  readonly lives: readonly ServerIncarnation[]
+  /** From the primary only: the followers that do not reply to it, although the monitor may reach them. */
   readonly silent: readonly EndpointId[]
 }
 
-export type PeerMessage =
+export type PrimaryPeerMessage =
   | Ping
   /**
-   * The monitor's answer. `leaseUs`: the primary may serve for so long, counted from when it sent the ping; 0: it gets no lease.
-   * `confirms`: the monitor has heard the primary, and no longer assumes that it has answered nobody.
+   * The monitor's reply to a ping. `leaseUs` is the lease granted, counted from when the ping was sent, or 0 for none. `confirms` lets the
+   * primary start serving: the monitor stops assuming that it has acknowledged nothing.
    */
   | {
       readonly type: 'map'
@@ -43,7 +56,7 @@ export type PeerMessage =
       readonly sentUs: number
       readonly life: number
     }
-  /** The primary's log. `round` is its own number; without entries it only says that it is there. */
+  /** Log entries from the primary, or a heartbeat if there are none. `round` is the number of its latest heartbeat round. */
   | {
       readonly type: 'ship'
       readonly epoch: number
@@ -51,11 +64,11 @@ export type PeerMessage =
       readonly prevIndex: number
       readonly prevEpoch: number
       readonly entries: readonly Uint8Array[]
-      /** With each round: who is what, and whether the primary answers clients. */
+      /** Heartbeats also carry the role map, and whether the primary is serving clients. */
       readonly map?: RoleMap
       readonly serves?: boolean
     }
-  /** Where the log of the one that answers ends, on its disk. */
+  /** A follower's acknowledgement, with its durable log position. */
   | {
       readonly type: 'shipped'
       readonly epoch: number
@@ -64,16 +77,16 @@ export type PeerMessage =
       readonly lastEpoch: number
       readonly life: number
     }
-  /** There is a newer primary, or will be. */
+  /** Tells a primary that it has been deposed by a newer role map. */
   | { readonly type: 'deposed'; readonly map: RoleMap }
-  /** One chunk of the store as a whole, for a server whose log ends there and does not go on in the primary's. */
+  /** One snapshot chunk for a follower that cannot catch up from its log position (`last`, `lastEpoch`). */
   | {
       readonly type: 'state'
       readonly epoch: number
       readonly last: number
       readonly lastEpoch: number
-      /** `epochs`: of the primary's whole log, which ends at `upTo`. */
-      readonly about: About
+      /** Here `about.epochs` covers the primary's whole log, which ends at `upTo`. */
+      readonly about: SnapshotMetadata
       readonly upTo: number
       readonly number: number
       readonly bytes: Uint8Array
@@ -86,44 +99,57 @@ export type PeerMessage =
       readonly missing: boolean
     }
 
-/** One message leaves in one burst, which has to fit the buffer of a socket. */
-export const MOST_SHIPPED_BYTES = 48 * 1_024
-const MOST_ENTRIES = 20_000
-const MOST_SERVERS = 1_000
+/** Maximum bytes of entries in one message, which is sent as one burst and must fit in a socket buffer. */
+export const MAX_SHIPPED_BYTES = 48 * 1_024
+const MAX_ENTRIES = 20_000
+const MAX_SERVERS = 1_000
 
-const isLife: Holds = (value) => Array.isArray(value) && value.length === 2 && node(value[0]) && isCount(value[1])
+const isServerIncarnation: FieldValidator = (value) =>
+  Array.isArray(value) && value.length === 2 && nodeIdField(value[0]) && isCount(value[1])
 
-const SHAPES: Readonly<Record<PeerMessage['type'], Shape>> = {
+const SCHEMAS: Readonly<Record<PrimaryPeerMessage['type'], MessageSchema>> = {
   ping: {
     epoch: isCount,
     last: isCount,
     lastEpoch: isCount,
-    lost: flag,
+    lost: booleanField,
     promised: isCount,
     life: isCount,
     sentUs: isCount,
-    whole: listOf(node, MOST_SERVERS),
-    near: listOf(node, MOST_SERVERS),
-    lives: listOf(isLife, MOST_SERVERS),
-    silent: listOf(node, MOST_SERVERS),
+    whole: listOf(nodeIdField, MAX_SERVERS),
+    near: listOf(nodeIdField, MAX_SERVERS),
+    lives: listOf(isServerIncarnation, MAX_SERVERS),
+    silent: listOf(nodeIdField, MAX_SERVERS),
   },
-  map: { map: isRoleMap, confirms: flag, leaseUs: isCount, sentUs: isCount, life: isCount },
+  map: { map: isRoleMap, confirms: booleanField, leaseUs: isCount, sentUs: isCount, life: isCount },
   ship: {
     epoch: isCount,
     round: isCount,
     prevIndex: isCount,
     prevEpoch: isCount,
-    entries: listOf(bytes, MOST_ENTRIES),
+    entries: listOf(bytesField, MAX_ENTRIES),
     map: optional(isRoleMap),
-    serves: optional(flag),
+    serves: optional(booleanField),
   },
   shipped: { epoch: isCount, round: isCount, last: isCount, lastEpoch: isCount, life: isCount },
   deposed: { map: isRoleMap },
-  state: { epoch: isCount, last: isCount, lastEpoch: isCount, about: isAbout, upTo: isCount, number: isCount, bytes },
-  'state-wanted': { epoch: isCount, hash: (value) => typeof value === 'string' && value.length === 16, next: isCount, missing: flag },
+  state: {
+    epoch: isCount,
+    last: isCount,
+    lastEpoch: isCount,
+    about: isSnapshotMetadata,
+    upTo: isCount,
+    number: isCount,
+    bytes: bytesField,
+  },
+  'state-wanted': {
+    epoch: isCount,
+    hash: (value) => typeof value === 'string' && value.length === 16,
+    next: isCount,
+    missing: booleanField,
+  },
 }
 
-const { open, write, read, change } = CLIENT_SHAPES
+const { open, write, read, change } = CLIENT_MESSAGE_SCHEMAS
 
-/** Null for anything that is not exactly one of them. */
-export const parseMessage = messageParser<PeerMessage | ClientMessage>({ ...SHAPES, open, write, read, change })
+export const parsePrimaryMessage = messageParser<PrimaryPeerMessage | ClientMessage>({ ...SCHEMAS, open, write, read, change })

@@ -1,46 +1,46 @@
-/** A server of primary mode: takes a step's inputs in order, then does what they have made possible, once. */
+/** A server of primary mode. Each step handles all its inputs in order, then sends replies, ships entries and writes snapshots once. */
 
 import { assert, unreachable } from '../../machine/assert.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, Output, StepInput } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import { reached } from '../../machine/situations.ts'
-import type { NodeRoleOptions, Settings } from '../mode.ts'
-import { answer, semiDeadlineUs, tellOfPrimary } from './answers.ts'
-import { dropReplaced, handleWanted, handleWhole, writeWhole } from './copies.ts'
+import type { NodeMachineOptions, Settings } from '../mode.ts'
+import { redirectRefusedClients, releaseReplies, semiDeadlineUs } from './answers.ts'
+import { advanceSnapshotWrite, compactAfterSnapshot, handleSnapshotAck, handleSnapshotChunk } from './copies.ts'
 import { handleShip, isFromPrimary } from './following.ts'
 import { inspect } from './inspect.ts'
-import { endLease, renewLease } from './lease.ts'
-import { type PeerMessage, parseMessage } from './messages.ts'
+import { expireLease, renewLease } from './lease.ts'
+import { type PrimaryPeerMessage, parsePrimaryMessage } from './messages.ts'
 import { monitorIds } from './monitor-ids.ts'
-import { recover } from './recovery.ts'
+import { recoverFromWal } from './recovery.ts'
 import { handleOpen, handleRead, handleWrite } from './requests.ts'
-import { beAsNew, learnMap } from './roles.ts'
-import { readOptions, settings } from './settings.ts'
-import { handleShipped, reportOf, ship } from './shipping.ts'
+import { applyRoleMap, clearDiskLoss } from './roles.ts'
+import { parsePrimaryOptions, settings } from './settings.ts'
+import { followerReportOf, handleShipped, shipLog } from './shipping.ts'
 import { situations } from './situations.ts'
 import { ServerState } from './state.ts'
 
 export class PrimaryNode implements Machine {
   readonly #state: ServerState
   readonly #monitors: readonly EndpointId[]
-  #given: Settings
+  #settings: Settings
 
   /** Throws RangeError for settings that do not parse and for an unknown bug. */
-  constructor(options: NodeRoleOptions) {
+  constructor(options: NodeMachineOptions) {
     this.#state = new ServerState(options)
-    this.#given = options.settings
+    this.#settings = options.settings
     this.#monitors = monitorIds(options.settings)
   }
 
   step({ nowUs, inputs }: StepInput): Output {
     const state = this.#state
     state.nowUs = nowUs
-    for (const input of inputs) this.#take(input)
-    answer(state)
-    tellOfPrimary(state)
-    ship(state)
-    writeWhole(state)
-    state.log.trim(state.options.keepTail, this.#neededFrom())
+    for (const input of inputs) this.#handleInput(input)
+    releaseReplies(state)
+    redirectRefusedClients(state)
+    shipLog(state)
+    advanceSnapshotWrite(state)
+    state.log.trim(state.options.keepTail, this.#firstNeededIndex())
     if (nowUs >= state.nextPingUs) this.#ping()
     return state.finish(this.#deadlineUs())
   }
@@ -49,7 +49,7 @@ export class PrimaryNode implements Machine {
     return inspect(this.#state, query)
   }
 
-  #take(input: Input): void {
+  #handleInput(input: Input): void {
     const state = this.#state
     switch (input.kind) {
       case 'start':
@@ -60,11 +60,11 @@ export class PrimaryNode implements Machine {
         return
       case 'stored':
         state.durable = Math.max(state.durable, input.upTo)
-        state.log.storedUpTo(state.durable)
-        dropReplaced(state)
+        state.log.markDurable(state.durable)
+        compactAfterSnapshot(state)
         return
       case 'tick':
-        endLease(state)
+        expireLease(state)
         return
       case 'control':
         this.#control(input.control)
@@ -77,8 +77,8 @@ export class PrimaryNode implements Machine {
   #start({ log, lostDisk, incarnation }: Extract<Input, { kind: 'start' }>): void {
     const state = this.#state
     assert(state.position === 0, 'start comes first and once')
-    state.life = incarnation
-    recover(state, log)
+    state.incarnation = incarnation
+    recoverFromWal(state, log)
     if (lostDisk && log.length === 0) {
       state.lost = true
       state.storeMap()
@@ -89,7 +89,7 @@ export class PrimaryNode implements Machine {
 
   #receive(from: EndpointId, raw: unknown): void {
     const state = this.#state
-    const message = parseMessage(raw)
+    const message = parsePrimaryMessage(raw)
     if (message === null) {
       state.drop('malformed')
       return
@@ -109,7 +109,7 @@ export class PrimaryNode implements Machine {
         state.drop('not-for-a-server')
         return
       case 'map':
-        if (this.#monitors.includes(from)) this.#hearMonitor(message)
+        if (this.#monitors.includes(from)) this.#onMonitorReply(message)
         else state.drop('not-the-monitor')
         return
       default:
@@ -118,7 +118,7 @@ export class PrimaryNode implements Machine {
     }
   }
 
-  #receivePeer(from: EndpointId, message: Exclude<PeerMessage, { type: 'ping' | 'map' }>): void {
+  #receivePeer(from: EndpointId, message: Exclude<PrimaryPeerMessage, { type: 'ping' | 'map' }>): void {
     const state = this.#state
     switch (message.type) {
       case 'ship':
@@ -128,44 +128,48 @@ export class PrimaryNode implements Machine {
         handleShipped(state, from, message)
         return
       case 'deposed':
-        learnMap(state, message.map)
+        applyRoleMap(state, message.map)
         return
       case 'state':
-        if (isFromPrimary(state, from, message.epoch) && message.epoch === state.map.epoch) handleWhole(state, from, message)
+        if (isFromPrimary(state, from, message.epoch) && message.epoch === state.map.epoch) handleSnapshotChunk(state, from, message)
         return
       case 'state-wanted':
-        handleWanted(state, from, message)
+        handleSnapshotAck(state, from, message)
     }
   }
 
-  #hearMonitor({ map, confirms, leaseUs, sentUs, life }: Extract<PeerMessage, { type: 'map' }>): void {
+  #onMonitorReply({ map, confirms, leaseUs, sentUs, life: incarnation }: Extract<PrimaryPeerMessage, { type: 'map' }>): void {
     const state = this.#state
-    learnMap(state, map)
-    // What a former life asked was asked on another clock, and perhaps before it lost its disk.
-    if (life !== state.life || map.epoch !== state.map.epoch) return
-    if (state.lost && map.others.includes(state.id)) beAsNew(state)
-    if (confirms && state.duty !== null) state.duty.isConfirmed = true
+    applyRoleMap(state, map)
+    // Ignore a reply to an earlier incarnation's ping, which was timed on another clock and may predate a disk loss.
+    if (incarnation !== state.incarnation || map.epoch !== state.map.epoch) return
+    if (state.lost && map.others.includes(state.id)) clearDiskLoss(state)
+    if (confirms && state.primaryState !== null) state.primaryState.isConfirmed = true
     renewLease(state, leaseUs, sentUs)
   }
 
   #ping(): void {
     const state = this.#state
-    const { log, map, lost, promised, life, nowUs, options } = state
+    const { log, map, lost, promised, incarnation, nowUs, options } = state
     state.nextPingUs = nowUs + options.pingUs
     const lastEpoch = log.epochAt(log.durable) ?? 0
     for (const monitor of this.#monitors) {
-      const place = { last: log.durable, lastEpoch, epoch: map.epoch }
-      state.send(monitor, { type: 'ping', ...place, lost, promised, life, sentUs: nowUs, ...reportOf(state) })
+      const position = { last: log.durable, lastEpoch, epoch: map.epoch }
+      state.send(monitor, { type: 'ping', ...position, lost, promised, life: incarnation, sentUs: nowUs, ...followerReportOf(state) })
     }
   }
 
-  /** The first entry that a server still waits for. */
-  #neededFrom(): number {
-    const waiting = [...(this.#state.duty?.shipments.values() ?? [])].filter(({ isKnown, heardUs }) => isKnown && this.#isHeard(heardUs))
-    return Math.min(Number.POSITIVE_INFINITY, ...waiting.map(({ match, sending }) => Math.max(match, sending?.whole.about.index ?? 0) + 1))
+  #firstNeededIndex(): number {
+    const activeFollowers = [...(this.#state.primaryState?.followers.values() ?? [])].filter(
+      ({ isPositionKnown: isKnown, lastAckUs: heardUs }) => isKnown && this.#isRecent(heardUs),
+    )
+    return Math.min(
+      Number.POSITIVE_INFINITY,
+      ...activeFollowers.map(({ match, sending }) => Math.max(match, sending?.snapshot.about.index ?? 0) + 1),
+    )
   }
 
-  #isHeard(heardUs: number): boolean {
+  #isRecent(heardUs: number): boolean {
     return this.#state.nowUs - heardUs < this.#state.options.silenceUs
   }
 
@@ -179,10 +183,10 @@ export class PrimaryNode implements Machine {
       state.emit('setting-refused', { name: control.name, why: 'not a live setting' })
       return
     }
-    const changed = { ...this.#given, [control.name]: control.value }
+    const changed = { ...this.#settings, [control.name]: control.value }
     try {
-      state.options = readOptions(changed)
-      this.#given = changed
+      state.options = parsePrimaryOptions(changed)
+      this.#settings = changed
     } catch (error) {
       state.emit('setting-refused', { name: control.name, why: error instanceof Error ? error.message : String(error) })
     }
@@ -190,9 +194,9 @@ export class PrimaryNode implements Machine {
 
   #deadlineUs(): number {
     const state = this.#state
-    const { duty, leaseUntilUs, nextPingUs } = state
-    if (duty === null) return nextPingUs
+    const { primaryState, leaseUntilUs, nextPingUs } = state
+    if (primaryState === null) return nextPingUs
     const leaseEndsUs = leaseUntilUs > Number.NEGATIVE_INFINITY ? leaseUntilUs : Number.POSITIVE_INFINITY
-    return Math.min(nextPingUs, duty.nextRoundUs, leaseEndsUs, semiDeadlineUs(state))
+    return Math.min(nextPingUs, primaryState.nextRoundUs, leaseEndsUs, semiDeadlineUs(state))
   }
 }

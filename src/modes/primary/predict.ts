@@ -1,60 +1,68 @@
-/** What the faults in force mean for a cluster with a primary: predicted health. */
+/** Predicts the health of a primary-backup cluster from the active faults. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { some } from '../../machine/ids.ts'
+import { abbreviateIds } from '../../machine/ids.ts'
 import type { FaultView, PredictedHealth } from '../mode.ts'
-import { canLose } from '../spare.ts'
+import { formatFaultTolerance } from '../spare.ts'
 import { monitorIds } from './monitor-ids.ts'
-import { NO_MAP, type RoleMap, replicasAmong } from './role-map.ts'
-import { type PrimaryOptions, readOptions } from './settings.ts'
-import { readStatus } from './view.ts'
+import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
+import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
+import { asPrimaryNodeStatus } from './view.ts'
 
-export function predict(view: FaultView): PredictedHealth {
-  const options = readOptions(view.settings)
+export function predictPrimaryHealth(view: FaultView): PredictedHealth {
+  const options = parsePrimaryOptions(view.settings)
   const map = newestMap(view)
-  const replicas = replicasAmong(view.members, options.replicas)
-  const able = (id: EndpointId): boolean => view.up(id) && hasMonitor(view, id)
+  const replicas = readReplicasAmong(view.members, options.replicas)
+  const isEligible = (id: EndpointId): boolean => view.isUp(id) && hasMonitor(view, id)
   const { primary } = map
   if (primary === null) {
-    const left = view.members.filter((id) => !replicas.includes(id) && able(id))
-    if (left.length === 0) return unhealthy(view, 'no server can become the primary')
-    const gone = view.members.filter((id) => !able(id))
-    const next = { ...whole(view, left.length - 1), uncertain: true }
-    return gone.length === 0
+    const candidates = view.members.filter((id) => !replicas.includes(id) && isEligible(id))
+    if (candidates.length === 0) return unhealthy(view, 'no server can become the primary')
+    const unavailable = view.members.filter((id) => !isEligible(id))
+    const next = { ...healthy(view, candidates.length - 1), uncertain: true }
+    return unavailable.length === 0
       ? next
-      : { ...next, state: 'degraded', why: `${some(gone)} cut off or down; ${canLose(left.length - 1, 'broken')}` }
+      : {
+          ...next,
+          state: 'degraded',
+          why: `${abbreviateIds(unavailable)} cut off or down; ${formatFaultTolerance(candidates.length - 1, 'broken')}`,
+        }
   }
-  const backups = map.backups.filter(able)
-  if (!serves(view, primary, map, options)) {
+  const backups = map.backups.filter(isEligible)
+  if (!canKeepServing(view, primary, map, options)) {
     if (options.failover === 'manual') return unhealthy(view, `${primary} cannot serve, and failover=manual`)
     if (backups.length === 0) return unhealthy(view, `${primary} cannot serve, and nobody may take over`)
     return {
       state: 'degraded',
-      uncertain: view.bent,
+      uncertain: view.isImpaired,
       spare: backups.length - 1,
-      why: `${primary} cannot serve; ${canLose(backups.length - 1, 'broken')}`,
+      why: `${primary} cannot serve; ${formatFaultTolerance(backups.length - 1, 'broken')}`,
     }
   }
-  const missing = view.members.filter((id) => id !== primary && (!able(id) || !view.linked(id, primary)))
-  if (!canAppoint(view)) return { state: 'degraded', uncertain: view.bent, spare: 0, why: 'without the monitor nobody can take over' }
-  if (missing.length === 0) return whole(view, backups.length)
-  const spare = backups.filter((id) => view.linked(id, primary)).length
-  return { state: 'degraded', uncertain: view.bent, spare, why: `${some(missing)} cut off or down; ${canLose(spare, 'broken')}` }
+  const missing = view.members.filter((id) => id !== primary && (!isEligible(id) || !view.isLinked(id, primary)))
+  if (!canAppoint(view)) return { state: 'degraded', uncertain: view.isImpaired, spare: 0, why: 'without the monitor nobody can take over' }
+  if (missing.length === 0) return healthy(view, backups.length)
+  const spare = backups.filter((id) => view.isLinked(id, primary)).length
+  return {
+    state: 'degraded',
+    uncertain: view.isImpaired,
+    spare,
+    why: `${abbreviateIds(missing)} cut off or down; ${formatFaultTolerance(spare, 'broken')}`,
+  }
 }
 
-/** Whether the primary goes on, by itself, under these faults. */
-function serves(view: FaultView, primary: EndpointId, { backups }: RoleMap, { leaseUs, replication }: PrimaryOptions): boolean {
-  if (!view.up(primary)) return false
+function canKeepServing(view: FaultView, primary: EndpointId, { backups }: RoleMap, { leaseUs, replication }: PrimaryOptions): boolean {
+  if (!view.isUp(primary)) return false
   if (hasMonitor(view, primary)) return true
   if (Number.isFinite(leaseUs)) return false
-  // The monitor can take nobody out of the map for it.
-  return replication !== 'sync' || backups.every((id) => view.up(id) && view.linked(id, primary))
+  // Without the monitor, no unreachable backup can be removed from the role map, so synchronous writes need all of them.
+  return replication !== 'sync' || backups.every((id) => view.isUp(id) && view.isLinked(id, primary))
 }
 
 function hasMonitor(view: FaultView, id: EndpointId): boolean {
-  return canAppoint(view) && monitorsUp(view).some((monitor) => view.linked(id, monitor))
+  return canAppoint(view) && monitorsUp(view).some((monitor) => view.isLinked(id, monitor))
 }
 
-/** More than half of the monitors, be it one of one. */
+/** Whether a majority of the monitors is up. */
 function canAppoint(view: FaultView): boolean {
   return 2 * monitorsUp(view).length > monitorIds(view.settings).length
 }
@@ -64,14 +72,19 @@ function monitorsUp({ settings, helpersDown }: FaultView): readonly EndpointId[]
 }
 
 function newestMap({ nodes }: FaultView): RoleMap {
-  const maps = nodes.flatMap((node) => readStatus(node.status)?.map ?? readStatus(node.lastStatus)?.map ?? [])
-  return maps.reduce((newest, map) => (map.epoch > newest.epoch ? map : newest), NO_MAP)
+  const maps = nodes.flatMap((node) => asPrimaryNodeStatus(node.status)?.map ?? asPrimaryNodeStatus(node.lastStatus)?.map ?? [])
+  return maps.reduce((newest, map) => (map.epoch > newest.epoch ? map : newest), EMPTY_ROLE_MAP)
 }
 
-function whole(view: FaultView, spare: number): PredictedHealth {
-  return { state: 'healthy', uncertain: view.bent, spare, why: `all ${view.members.length} up and linked; ${canLose(spare, 'whole')}` }
+function healthy(view: FaultView, spare: number): PredictedHealth {
+  return {
+    state: 'healthy',
+    uncertain: view.isImpaired,
+    spare,
+    why: `all ${view.members.length} up and linked; ${formatFaultTolerance(spare, 'whole')}`,
+  }
 }
 
 function unhealthy(view: FaultView, why: string): PredictedHealth {
-  return { state: 'unhealthy', uncertain: view.bent, spare: 0, why }
+  return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why }
 }

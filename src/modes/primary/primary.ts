@@ -1,22 +1,31 @@
-/** Primary mode: one server takes the writes, the others have copies, and a monitor says who is who. */
-import { Alone } from '../council/alone.ts'
-import type { MakeDecider } from '../council/decider.ts'
-import { OnRaft } from '../council/on-raft.ts'
-import { situations as councilSituations } from '../council/situations.ts'
+/** Primary mode: primary-backup replication by log shipping, with a monitor that grants leases and performs failover. */
+import { SingleController } from '../council/alone.ts'
+import type { ControllerLogicFactory } from '../council/decider.ts'
+import { ReplicatedController } from '../council/on-raft.ts'
+import { controllerSituations as councilSituations } from '../council/situations.ts'
 import { operationsOf } from '../led/stores/operations.ts'
 import type { Mode } from '../mode.ts'
-import { Appointer } from './appointing.ts'
+import { FailoverController } from './appointing.ts'
 import { bugs } from './bugs.ts'
-import { CHANGES, PrimaryClient } from './client.ts'
+import { PRIMARY_ADMIN_OPERATIONS, PrimaryClient } from './client.ts'
 import { glossary } from './glossary.ts'
 import { monitorIds } from './monitor-ids.ts'
 import { PrimaryNode } from './node.ts'
-import { predict } from './predict.ts'
+import { predictPrimaryHealth } from './predict.ts'
 import { followersIn } from './role-map.ts'
-import { presets, readOptions, refuse, settings } from './settings.ts'
+import { parsePrimaryOptions, presets, settings, validatePrimarySettings } from './settings.ts'
 import { situations } from './situations.ts'
-import { deadEnd, describe, face, primaryOf, readMonitor, readStatus, subjects, summarize } from './view.ts'
-import { PrimaryWatch } from './watch.ts'
+import {
+  asMonitorStatus,
+  asPrimaryNodeStatus,
+  deadEnd,
+  describePrimaryEvent,
+  primaryOf,
+  primaryStatusRow,
+  subjects,
+  summarize,
+} from './view.ts'
+import { PrimaryLiveInvariants } from './watch.ts'
 
 export const primary: Mode = {
   name: 'primary',
@@ -27,10 +36,10 @@ export const primary: Mode = {
     tries: ['put city Oslo', 'kill primary', 'get city'],
     keeps: { word: 'log', means: 'the logs side by side, aligned by entry' },
   },
-  led: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-primary' },
+  leaderLabels: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-primary' },
   glossary,
   bugs,
-  operations: ['get', ...operationsOf('keys'), ...CHANGES],
+  operations: ['get', ...operationsOf('keys'), ...PRIMARY_ADMIN_OPERATIONS],
   unsupported: {
     join: 'the servers of this mode are fixed: start with --nodes',
     leave: 'the servers of this mode are fixed; kill takes one away',
@@ -41,7 +50,7 @@ export const primary: Mode = {
       usage: ['promote S'],
       help: 'makes this server the primary, once it has the whole log',
       examples: ['promote n2', 'promote backup'],
-      done: (node) => `${node} is the primary`,
+      formatSuccess: (node) => `${node} is the primary`,
       explainsTimeout: true,
     },
   ],
@@ -50,30 +59,32 @@ export const primary: Mode = {
     if (map === undefined || map.primary === null) return null
     return { members: [map.primary, ...followersIn(map)], voters: [map.primary, ...map.backups] }
   },
-  // A monitor that lost its disk knows who is what again once it has appointed somebody, or has heard it from the other monitors.
-  remembers: (status) => readStatus(status)?.lost === false || (readMonitor(status)?.epoch ?? 0) > 0,
+  // A wiped monitor has recovered once it has published a role map or received one from the other monitors.
+  hasRecoveredFromDiskLoss: (status) => asPrimaryNodeStatus(status)?.lost === false || (asMonitorStatus(status)?.epoch ?? 0) > 0,
   createNode: (options) => new PrimaryNode(options),
   createClient: (options) => new PrimaryClient(options),
-  helperKinds: [{ letter: 'v', name: 'monitor', disk: true }],
+  helperKinds: [{ letter: 'v', name: 'monitor', hasDisk: true }],
   helpers: monitorIds,
   createHelper: (options) => {
-    const make: MakeDecider = (keeper) => new Appointer(options, keeper)
-    return options.helpers.length === 1 ? new Alone(make, options.bug === 'forget-map') : new OnRaft(options, make, true)
+    const createController: ControllerLogicFactory = (keeper) => new FailoverController(options, keeper)
+    return options.helpers.length === 1
+      ? new SingleController(createController, options.bug === 'forget-map')
+      : new ReplicatedController(options, createController, true)
   },
-  refuse,
-  predict,
-  deadEnd,
+  validateSettings: validatePrimarySettings,
+  predictHealth: predictPrimaryHealth,
+  findDeadEnd: deadEnd,
   situations: [...Object.values(situations), ...Object.values(councilSituations)],
-  settlesMs: (given) => {
-    const { silenceUs, leaseUs } = readOptions(given)
+  settleTimeMs: (given) => {
+    const { silenceUs, leaseUs } = parsePrimaryOptions(given)
     return (2 * silenceUs + (Number.isFinite(leaseUs) ? leaseUs : 0)) / 1_000
   },
-  silenceMs: (given) => readOptions(given).silenceUs / 1_000,
+  failureTimeoutMs: (given) => parsePrimaryOptions(given).silenceUs / 1_000,
   subjects,
   summarize,
-  readsFrom: (given) => (readOptions(given).reads === 'primary' ? 'lead' : 'one'),
-  face,
-  watch: () => new PrimaryWatch(),
-  describe,
-  checks: ['nothing-lost', 'linearizable'],
+  readSource: (given) => (parsePrimaryOptions(given).reads === 'primary' ? 'lead' : 'one'),
+  statusRow: primaryStatusRow,
+  createInvariantWatch: () => new PrimaryLiveInvariants(),
+  describeEvent: describePrimaryEvent,
+  finalChecks: ['nothing-lost', 'linearizable'],
 }

@@ -1,48 +1,48 @@
 /**
- * What stands in a server's `log` stream, one record after the other: entries, role maps, and the store as a whole, in chunks. Entries are
- * encoded once: the record's bytes are those that the others get. The monitor has records of its own, role maps with who is whole.
+ * The records of a server's write-ahead log (entries, role maps and snapshot chunks) and the monitor's stored record. An entry is encoded
+ * once: the same bytes are stored and shipped.
  */
 import { decodeList, encode } from '../../machine/codec.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import { type ClientCommand, fieldsOf, readCommand } from '../led/command.ts'
-import { isCount, node } from '../led/shapes.ts'
-import { type Began, MOST_EPOCHS } from './epochs.ts'
+import { type ClientCommand, decodeClientCommand, encodeCommandFields } from '../led/command.ts'
+import { isCount, nodeIdField } from '../led/shapes.ts'
+import { type EpochStart, MAX_EPOCHS } from './epochs.ts'
 import { isRoleMap, type RoleMap } from './role-map.ts'
 
-export interface Entry {
+export interface PrimaryLogEntry {
   readonly index: number
   readonly epoch: number
   readonly command: ClientCommand
   readonly bytes: Uint8Array
 }
 
-/** What a store came to up to an entry. Two copies of which this is equal are the same. */
-export interface About {
+/** Describes a snapshot of the store at a log index. Snapshots with equal metadata are identical. */
+export interface SnapshotMetadata {
   readonly index: number
-  /** Of the log up to there. */
-  readonly epochs: readonly Began[]
+  /** The epoch history of the log up to `index`. */
+  readonly epochs: readonly EpochStart[]
   readonly digest: string
   readonly chunks: number
   readonly bytes: number
-  /** Over all chunks. */
+  /** A hash of all chunks. */
   readonly hash: string
 }
 
 export type ServerRecord =
-  | { readonly kind: 'entry'; readonly entry: Entry }
-  /** `lost`: the server has lost its disk, and nobody has taken note of that yet. */
+  | { readonly kind: 'entry'; readonly entry: PrimaryLogEntry }
+  /** `lost` is true if the server has lost its disk and the monitor has not yet acknowledged that. */
   | { readonly kind: 'map'; readonly map: RoleMap; readonly lost: boolean }
   | { readonly kind: 'chunk'; readonly series: number; readonly bytes: Uint8Array }
-  /** The primary has told clients that their writes up to this entry are done, though no backup needed to have them. */
+  /** The primary has acknowledged writes up to this index without requiring all backups to have them. */
   | { readonly kind: 'answered'; readonly index: number }
-  /** From here on the chunks of this series count. `foreign`: they came from a primary, and no entry before this record counts. */
-  | { readonly kind: 'state'; readonly series: number; readonly about: About; readonly foreign: boolean }
+  /** Commits the snapshot made of this series of chunks. `foreign` means that it came from a primary, which voids all earlier entries. */
+  | { readonly kind: 'state'; readonly series: number; readonly about: SnapshotMetadata; readonly foreign: boolean }
 
-export function encodeEntry(index: number, epoch: number, command: ClientCommand): Entry {
-  return { index, epoch, command, bytes: encode([index, epoch, command.kind, ...fieldsOf(command)]) }
+export function encodeEntry(index: number, epoch: number, command: ClientCommand): PrimaryLogEntry {
+  return { index, epoch, command, bytes: encode([index, epoch, command.kind, ...encodeCommandFields(command)]) }
 }
 
-export function encodeMap(map: RoleMap, lost: boolean): Uint8Array {
+export function encodeRoleMapRecord(map: RoleMap, lost: boolean): Uint8Array {
   return encode(['map', map, lost])
 }
 
@@ -54,64 +54,62 @@ export function encodeChunk(series: number, bytes: Uint8Array): Uint8Array {
   return encode(['chunk', series, bytes])
 }
 
-export function encodeState(series: number, about: About, foreign: boolean): Uint8Array {
+export function encodeSnapshotCommit(series: number, about: SnapshotMetadata, foreign: boolean): Uint8Array {
   return encode(['state', series, about, foreign])
 }
 
-/** Null for bytes that are no entry. */
-export function decodeEntry(bytes: Uint8Array): Entry | null {
-  const parts = decodeList(bytes)
-  return parts === null ? null : entryOf(parts, bytes)
+export function decodeEntry(bytes: Uint8Array): PrimaryLogEntry | null {
+  const items = decodeList(bytes)
+  return items === null ? null : entryOf(items, bytes)
 }
 
-function entryOf([index, epoch, kind, ...fields]: readonly unknown[], bytes: Uint8Array): Entry | null {
+function entryOf([index, epoch, kind, ...fields]: readonly unknown[], bytes: Uint8Array): PrimaryLogEntry | null {
   if (!isCount(index) || index === 0 || !isCount(epoch) || epoch === 0) return null
-  const command = readCommand(kind, fields)
+  const command = decodeClientCommand(kind, fields)
   return command === null ? null : { index, epoch, command, bytes }
 }
 
-/** Null for bytes that are not a record of ours. */
 export function decodeRecord(bytes: Uint8Array): ServerRecord | null {
-  const parts = decodeList(bytes)
-  if (parts === null) return null
-  const [name, first, second, third] = parts
+  const items = decodeList(bytes)
+  if (items === null) return null
+  const [name, first, second, third] = items
   if (name === 'map') return isRoleMap(first) ? { kind: 'map', map: first, lost: second === true } : null
   if (name === 'answered') return isCount(first) ? { kind: 'answered', index: first } : null
   if (name === 'chunk') return isCount(first) && second instanceof Uint8Array ? { kind: 'chunk', series: first, bytes: second } : null
   if (name === 'state')
-    return isCount(first) && isAbout(second) ? { kind: 'state', series: first, about: second, foreign: third === true } : null
-  const entry = entryOf(parts, bytes)
+    return isCount(first) && isSnapshotMetadata(second) ? { kind: 'state', series: first, about: second, foreign: third === true } : null
+  const entry = entryOf(items, bytes)
   return entry === null ? null : { kind: 'entry', entry }
 }
 
-export function isAbout(value: unknown): value is About {
+export function isSnapshotMetadata(value: unknown): value is SnapshotMetadata {
   if (typeof value !== 'object' || value === null) return false
-  const { index, epochs, digest, chunks, bytes, hash } = value as Partial<Record<keyof About, unknown>>
-  const began = (one: unknown): boolean => Array.isArray(one) && one.length === 2 && one.every(isCount)
+  const { index, epochs, digest, chunks, bytes, hash } = value as Partial<Record<keyof SnapshotMetadata, unknown>>
+  const isEpochStart = (item: unknown): boolean => Array.isArray(item) && item.length === 2 && item.every(isCount)
   return (
     [index, chunks, bytes].every(isCount) &&
     [digest, hash].every((text) => typeof text === 'string' && text.length === 16) &&
     Array.isArray(epochs) &&
-    epochs.length <= MOST_EPOCHS &&
-    epochs.every(began)
+    epochs.length <= MAX_EPOCHS &&
+    epochs.every(isEpochStart)
   )
 }
 
-/** What the monitor keeps, as text. `whole`: those that have every write that was ever answered. */
-export interface Appointment {
+/** The monitor's persistent state. `whole` is the in-sync set: the servers that have every acknowledged write. */
+export interface MonitorRecord {
   readonly map: RoleMap
   readonly whole: readonly EndpointId[]
-  /** No lease that may be running is longer than this. Records of earlier versions lack it. */
+  /** An upper bound on the duration of any outstanding lease. Absent in records of earlier versions. */
   readonly leaseUs?: number
 }
 
-export function writeAppointment({ map, whole, leaseUs }: Appointment): string {
+export function serializeMonitorRecord({ map, whole, leaseUs }: MonitorRecord): string {
   return JSON.stringify([map, whole, leaseUs])
 }
 
-/** Null for anything else. */
-export function readAppointment(text: string | null): Appointment | null {
+/** Returns null if nothing is stored or the record is invalid. */
+export function parseMonitorRecord(text: string | null): MonitorRecord | null {
   const [map, whole, leaseUs] = text === null ? [] : (JSON.parse(text) as unknown[])
-  if (!isRoleMap(map) || !Array.isArray(whole) || !whole.every(node)) return null
+  if (!isRoleMap(map) || !Array.isArray(whole) || !whole.every(nodeIdField)) return null
   return isCount(leaseUs) ? { map, whole, leaseUs } : { map, whole }
 }

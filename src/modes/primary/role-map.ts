@@ -1,31 +1,34 @@
-/** Who is what among the servers, and since which change. The monitor makes it; everybody goes by the newest one that he knows. */
+/**
+ * The role map: which server is the primary and which are backups in an epoch. The monitor publishes it, and every process follows the
+ * newest one that it knows.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber, isNode } from '../../machine/ids.ts'
+import { compareIds, isNode } from '../../machine/ids.ts'
 import { isCount } from '../led/shapes.ts'
 
 export interface RoleMap {
-  /** Grows with each change. 0: there is none yet. */
+  /** Increases with every change; 0 means that there is no map yet. */
   readonly epoch: number
-  /** Null while a new one is looked for. */
+  /** The primary, or null during a failover. */
   readonly primary: EndpointId | null
-  /** The life of the primary that is meant. A later one does not know what it wrote in this epoch and had not synced, and others may have that. */
+  /** The appointed incarnation of the primary. A later one may have lost unsynced entries of this epoch that followers already have. */
   readonly life: number
-  /** Under `replication=sync` a write waits for all of them. */
+  /** The servers that a write waits for under `replication=sync`. */
   readonly backups: readonly EndpointId[]
-  /** They get the log, and no write waits for them: they are behind, or only there to be read. */
+  /** Followers that no write waits for: lagging servers and read replicas. */
   readonly others: readonly EndpointId[]
 }
 
-export const NO_MAP: RoleMap = { epoch: 0, primary: null, life: 0, backups: [], others: [] }
+export const EMPTY_ROLE_MAP: RoleMap = { epoch: 0, primary: null, life: 0, backups: [], others: [] }
 
-const MOST_SERVERS = 1_000
+const MAX_SERVERS = 1_000
 
-/** The last ones are only there to be read. */
-export function replicasAmong(servers: readonly EndpointId[], count: number): readonly EndpointId[] {
-  return count === 0 ? [] : [...servers].sort(byNumber).slice(-count)
+/** The read replicas are the `count` servers with the highest numbers. */
+export function readReplicasAmong(servers: readonly EndpointId[], count: number): readonly EndpointId[] {
+  return count === 0 ? [] : [...servers].sort(compareIds).slice(-count)
 }
 
-/** Everybody but the primary. */
+/** All servers except the primary. */
 export function followersIn({ backups, others }: RoleMap): readonly EndpointId[] {
   return [...backups, ...others]
 }
@@ -33,8 +36,8 @@ export function followersIn({ backups, others }: RoleMap): readonly EndpointId[]
 export function isRoleMap(value: unknown): value is RoleMap {
   if (typeof value !== 'object' || value === null) return false
   const { epoch, primary, life, backups, others } = value as Partial<Record<keyof RoleMap, unknown>>
-  const servers = (list: unknown): boolean =>
-    Array.isArray(list) && list.length <= MOST_SERVERS && list.every((id) => typeof id === 'string' && isNode(id))
+  const isServerList = (list: unknown): boolean =>
+    Array.isArray(list) && list.length <= MAX_SERVERS && list.every((id) => typeof id === 'string' && isNode(id))
   if (!isCount(epoch) || !isCount(life)) return false
-  return (primary === null || (typeof primary === 'string' && isNode(primary))) && servers(backups) && servers(others)
+  return (primary === null || (typeof primary === 'string' && isNode(primary))) && isServerList(backups) && isServerList(others)
 }

@@ -1,40 +1,40 @@
-/** What a server does when it learns who is what. */
+/** A server's role changes when it learns a new role map. */
 import { reached } from '../../machine/situations.ts'
 import { refuseClient } from './answers.ts'
-import { takeDuty } from './duty.ts'
+import { updatePrimaryState } from './duty.ts'
 import type { RoleMap } from './role-map.ts'
 import { situations } from './situations.ts'
 import type { ServerState } from './state.ts'
 
-/** Only a newer map changes anything. */
-export function learnMap(state: ServerState, map: RoleMap): void {
+/** Adopts a role map if it is newer than the current one. */
+export function applyRoleMap(state: ServerState, map: RoleMap): void {
   if (map.epoch <= state.map.epoch) return
-  const counted = [state.map, map].some(({ primary, backups }) => primary === state.id || backups.includes(state.id))
+  const wasOrIsCandidate = [state.map, map].some(({ primary, backups }) => primary === state.id || backups.includes(state.id))
   state.map = map
   state.storeMap()
-  if (map.primary !== state.id || state.lost) dismiss(state)
-  takeDuty(state)
-  // Until the monitor knows where this log ends, nobody can be chosen.
-  if (counted) state.nextPingUs = state.nowUs
+  if (map.primary !== state.id || state.lost) stepDown(state)
+  updatePrimaryState(state)
+  // Ping at once, because the monitor cannot appoint a primary until it knows this server's log position.
+  if (wasOrIsCandidate) state.nextPingUs = state.nowUs
 }
 
-/** The monitor has heard of the loss, and counts this server no more: it is as good as a new one. */
-export function beAsNew(state: ServerState): void {
+/** Called once the monitor has noted the disk loss and removed this server from the backups. It then rejoins like a new server. */
+export function clearDiskLoss(state: ServerState): void {
   reached(situations.diskLossNoted)
   state.lost = false
   state.storeMap()
   state.nextPingUs = state.nowUs
 }
 
-/** It is the primary no more. What it has not answered may have reached others, and may yet come true. */
-function dismiss(state: ServerState): void {
-  const { duty, map } = state
+/** Gives up the primary role. Pending writes end as indeterminate, since they may have reached a follower. */
+function stepDown(state: ServerState): void {
+  const { primaryState, map } = state
   state.leaseUntilUs = Number.NEGATIVE_INFINITY
-  if (duty === null) return
-  state.duty = null
-  if (duty.pending.length > 0) reached(situations.deposedWithPending)
-  state.emit('was-replaced', { epoch: map.epoch, primary: map.primary, waiting: duty.pending.length })
-  for (const { client, reply, attempt, isWrite } of duty.pending) {
+  if (primaryState === null) return
+  state.primaryState = null
+  if (primaryState.pending.length > 0) reached(situations.deposedWithPending)
+  state.emit('was-replaced', { epoch: map.epoch, primary: map.primary, waiting: primaryState.pending.length })
+  for (const { client, reply, attempt, isWrite } of primaryState.pending) {
     refuseClient(state, { client, request: reply.request, attempt }, isWrite ? 'stepped-down' : 'no-leader', !isWrite)
   }
 }

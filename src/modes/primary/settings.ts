@@ -1,48 +1,48 @@
-/** The settings of primary mode, how they read as text, and what they become. Times are microseconds. */
+/** The settings of primary mode and their parsed form. Times are in microseconds. */
 import type { SettingSpec, Settings } from '../mode.ts'
 import { rpcSetting } from '../rpc.ts'
-import { parseChoice, parseCount, parseDuration, parseSwitch } from '../setting-values.ts'
+import { parseChoiceSetting, parseCountSetting, parseDurationSetting, parseSwitchSetting } from '../setting-values.ts'
 
-const REPLICATIONS = ['sync', 'semi', 'async'] as const
-const CHECKS = ['both', 'request', 'timer'] as const
-const READS = ['primary', 'any', 'own-writes', 'sticky', 'position'] as const
+const REPLICATION_MODES = ['sync', 'semi', 'async'] as const
+const LEASE_CHECKS = ['both', 'request', 'timer'] as const
+const READ_POLICIES = ['primary', 'any', 'own-writes', 'sticky', 'position'] as const
 
 export const settings: readonly SettingSpec[] = [
   {
     name: 'replication',
     kind: 'choice',
-    choices: REPLICATIONS,
-    fallback: 'sync',
+    choices: REPLICATION_MODES,
+    defaultValue: 'sync',
     live: true,
     help: 'when a write is answered: once all backups have it, one of them, or only the primary',
   },
   {
     name: 'semi-wait',
     kind: 'duration',
-    fallback: '1s',
+    defaultValue: '1s',
     live: true,
     help: 'replication=semi: the primary answers alone once no backup has answered for so long',
   },
   {
     name: 'lease',
     kind: 'duration',
-    word: 'off',
-    fallback: '2s',
+    keyword: 'off',
+    defaultValue: '2s',
     live: true,
     help: 'how long the primary may serve without a word of the monitor; off: as long as it likes',
   },
   {
     name: 'lease-check',
     kind: 'choice',
-    choices: CHECKS,
-    fallback: 'both',
+    choices: LEASE_CHECKS,
+    defaultValue: 'both',
     live: true,
     help: 'when the primary looks whether it still has its lease: at each request and before its answer, at the request, or by a timer',
   },
   {
     name: 'fencing',
     kind: 'on-off',
-    fallback: 'on',
+    defaultValue: 'on',
     live: true,
     help: 'backups refuse what comes from a primary of an earlier epoch',
   },
@@ -50,7 +50,7 @@ export const settings: readonly SettingSpec[] = [
     name: 'failover',
     kind: 'choice',
     choices: ['auto', 'manual'],
-    fallback: 'auto',
+    defaultValue: 'auto',
     live: true,
     help: 'who replaces a primary that is silent: the monitor, or promote',
   },
@@ -58,51 +58,51 @@ export const settings: readonly SettingSpec[] = [
     name: 'controller',
     kind: 'choice',
     choices: ['one', 'raft'],
-    fallback: 'one',
+    defaultValue: 'one',
     live: false,
-    stored: true,
+    fixedOnResume: true,
     help: 'the monitor: one process, v0, or three on Raft, of which one may die',
   },
   {
     name: 'silence',
     kind: 'duration',
-    fallback: '1s',
+    defaultValue: '1s',
     live: true,
     help: 'for the monitor, a server that is silent for so long counts as down',
   },
-  { name: 'ping', kind: 'duration', fallback: '100ms', live: true, help: 'how often servers tell the monitor how they are' },
+  { name: 'ping', kind: 'duration', defaultValue: '100ms', live: true, help: 'how often servers tell the monitor how they are' },
   {
     name: 'replicas',
     kind: 'count',
     min: 0,
-    fallback: '0',
+    defaultValue: '0',
     live: false,
     help: 'how many servers, the last ones, only have copies to read: no write waits for them, and none becomes primary',
   },
   {
     name: 'reads',
     kind: 'choice',
-    choices: READS,
-    fallback: 'primary',
+    choices: READ_POLICIES,
+    defaultValue: 'primary',
     live: true,
     help: 'who answers reads. any: any server, from its own copy. own-writes, sticky, position: the same, each with a way to avoid stale reads',
   },
   {
     name: 'own-writes-for',
     kind: 'duration',
-    fallback: '2s',
+    defaultValue: '2s',
     live: true,
     help: 'reads=own-writes: for so long after a write its client reads at the primary',
   },
   {
     name: 'sessions',
     kind: 'count',
-    fallback: '4096',
+    defaultValue: '4096',
     live: false,
-    stored: true,
+    fixedOnResume: true,
     help: 'client sessions kept; the least recently used expires',
   },
-  { name: 'keep-tail', kind: 'count', fallback: '5000', live: true, help: 'entries that are kept for backups that are late' },
+  { name: 'keep-tail', kind: 'count', defaultValue: '5000', live: true, help: 'entries that are kept for backups that are late' },
   rpcSetting,
 ]
 
@@ -112,47 +112,47 @@ export const presets: Readonly<Record<string, Readonly<Record<string, string>>>>
 }
 
 export interface PrimaryOptions {
-  readonly replication: (typeof REPLICATIONS)[number]
+  readonly replication: (typeof REPLICATION_MODES)[number]
   readonly semiWaitUs: number
-  /** Infinity: no lease is needed. */
+  /** The lease duration; Infinity for `lease=off`. */
   readonly leaseUs: number
-  readonly leaseCheck: (typeof CHECKS)[number]
+  readonly leaseCheck: (typeof LEASE_CHECKS)[number]
   readonly fencing: boolean
   readonly failover: 'auto' | 'manual'
   readonly controller: 'one' | 'raft'
   readonly silenceUs: number
   readonly pingUs: number
   readonly replicas: number
-  readonly reads: (typeof READS)[number]
+  readonly reads: (typeof READ_POLICIES)[number]
   readonly ownWritesUs: number
   readonly sessions: number
   readonly keepTail: number
 }
 
 /** Missing settings take their defaults. Throws RangeError, naming the setting, for text that does not parse. */
-export function readOptions(given: Settings): PrimaryOptions {
-  const text = (name: string): string => given[name] ?? settings.find((spec) => spec.name === name)?.fallback ?? ''
+export function parsePrimaryOptions(given: Settings): PrimaryOptions {
+  const text = (name: string): string => given[name] ?? settings.find((spec) => spec.name === name)?.defaultValue ?? ''
   return {
-    replication: parseChoice('replication', text('replication'), REPLICATIONS),
-    semiWaitUs: parseDuration('semi-wait', text('semi-wait')),
-    leaseUs: text('lease') === 'off' ? Number.POSITIVE_INFINITY : parseDuration('lease', text('lease')),
-    leaseCheck: parseChoice('lease-check', text('lease-check'), CHECKS),
-    fencing: parseSwitch('fencing', text('fencing')),
-    failover: parseChoice('failover', text('failover'), ['auto', 'manual']),
-    controller: parseChoice('controller', text('controller'), ['one', 'raft']),
-    silenceUs: parseDuration('silence', text('silence')),
-    pingUs: parseDuration('ping', text('ping')),
-    replicas: parseCount('replicas', text('replicas'), 0),
-    reads: parseChoice('reads', text('reads'), READS),
-    ownWritesUs: parseDuration('own-writes-for', text('own-writes-for')),
-    sessions: parseCount('sessions', text('sessions')),
-    keepTail: parseCount('keep-tail', text('keep-tail')),
+    replication: parseChoiceSetting('replication', text('replication'), REPLICATION_MODES),
+    semiWaitUs: parseDurationSetting('semi-wait', text('semi-wait')),
+    leaseUs: text('lease') === 'off' ? Number.POSITIVE_INFINITY : parseDurationSetting('lease', text('lease')),
+    leaseCheck: parseChoiceSetting('lease-check', text('lease-check'), LEASE_CHECKS),
+    fencing: parseSwitchSetting('fencing', text('fencing')),
+    failover: parseChoiceSetting('failover', text('failover'), ['auto', 'manual']),
+    controller: parseChoiceSetting('controller', text('controller'), ['one', 'raft']),
+    silenceUs: parseDurationSetting('silence', text('silence')),
+    pingUs: parseDurationSetting('ping', text('ping')),
+    replicas: parseCountSetting('replicas', text('replicas'), 0),
+    reads: parseChoiceSetting('reads', text('reads'), READ_POLICIES),
+    ownWritesUs: parseDurationSetting('own-writes-for', text('own-writes-for')),
+    sessions: parseCountSetting('sessions', text('sessions')),
+    keepTail: parseCountSetting('keep-tail', text('keep-tail')),
   }
 }
 
-/** Why these settings contradict each other; null if they do not. */
-export function refuse(given: Settings, nodes: number): string | null {
-  const { pingUs, silenceUs, leaseUs, replicas } = readOptions(given)
+/** Returns why the settings contradict each other, or null if they are valid. */
+export function validatePrimarySettings(given: Settings, nodes: number): string | null {
+  const { pingUs, silenceUs, leaseUs, replicas } = parsePrimaryOptions(given)
   const ms = (us: number): string => `${us / 1_000}ms`
   if (replicas >= nodes) return `replicas=${replicas} leaves no server that can be the primary: there are ${nodes}`
   if (2 * pingUs > silenceUs)

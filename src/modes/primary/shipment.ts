@@ -1,90 +1,86 @@
-/** What the primary knows of one server that gets its log, and how much it may send. */
+/** The primary's view of one follower's replication progress, with a flow-control window. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { ChunkWindow } from '../led/chunk-window.ts'
-import type { Whole } from './copies.ts'
+import type { PrimarySnapshot } from './copies.ts'
 
-interface InFlight {
+interface InFlightBatch {
   readonly last: number
   readonly bytes: number
 }
 
-/** On their way to one server, at most. */
-const MOST_MESSAGES = 32
-const MOST_BYTES = 64 * 1_024
+const MAX_IN_FLIGHT_MESSAGES = 32
+const MAX_IN_FLIGHT_BYTES = 64 * 1_024
 
-export class Shipment {
+export class FollowerProgress {
   readonly id: EndpointId
-  /** It is a backup by the newest map. */
-  counts: boolean
-  /** It has the log up to here, on its disk. */
+  isBackup: boolean
+  /** The highest index known to be durable on the follower. */
   match = 0
   next: number
-  /** Where its log ends, as it said last. */
+  /** The log position that the follower last reported. */
   end = { last: 0, lastEpoch: 0 }
-  /** It has said where its log ends, so entries may stream. */
-  isKnown = false
-  /** Its log does not go on in this one, or needs entries that are gone: it gets the store as a whole. */
-  needsWhole = false
-  sending: { readonly whole: Whole; readonly window: ChunkWindow } | null = null
-  /** The newest round that it has answered. */
+  /** Whether the follower has reported its log position, so that entries can be streamed. */
+  isPositionKnown = false
+  /** Whether the follower's log has diverged or needs entries that have been trimmed. */
+  needsSnapshot = false
+  sending: { readonly snapshot: PrimarySnapshot; readonly window: ChunkWindow } | null = null
+  /** The latest heartbeat round that the follower has acknowledged. */
   round = 0
-  heardUs = Number.NEGATIVE_INFINITY
-  /** It has been asked since then. */
-  readonly sinceUs: number
-  life = 0
-  #movedUs = Number.NEGATIVE_INFINITY
-  #window: InFlight[] = []
+  lastAckUs = Number.NEGATIVE_INFINITY
+  readonly createdUs: number
+  incarnation = 0
+  #lastProgressUs = Number.NEGATIVE_INFINITY
+  #inFlight: InFlightBatch[] = []
 
-  constructor(id: EndpointId, next: number, nowUs: number, counts: boolean) {
+  constructor(id: EndpointId, next: number, nowUs: number, isBackup: boolean) {
     this.id = id
-    this.counts = counts
-    this.sinceUs = nowUs
+    this.isBackup = isBackup
+    this.createdUs = nowUs
     this.next = next
   }
 
-  get mayShip(): boolean {
-    const bytes = this.#window.reduce((sum, one) => sum + one.bytes, 0)
-    return this.isKnown && !this.needsWhole && this.#window.length < MOST_MESSAGES && bytes < MOST_BYTES
+  get canShip(): boolean {
+    const bytes = this.#inFlight.reduce((sum, batch) => sum + batch.bytes, 0)
+    return this.isPositionKnown && !this.needsSnapshot && this.#inFlight.length < MAX_IN_FLIGHT_MESSAGES && bytes < MAX_IN_FLIGHT_BYTES
   }
 
-  shipped(last: number, bytes: number, nowUs: number): void {
-    if (this.#window.length === 0) this.#movedUs = nowUs
-    this.#window.push({ last, bytes })
+  recordSent(last: number, bytes: number, nowUs: number): void {
+    if (this.#inFlight.length === 0) this.#lastProgressUs = nowUs
+    this.#inFlight.push({ last, bytes })
     this.next = last + 1
   }
 
-  /** Its log ends there, and is the primary's up to there. */
-  has(last: number, life: number, nowUs: number): void {
-    const isNews = last > this.match || life > this.life
-    if (isNews) {
+  /** Records that the follower's log ends at `last` and matches the primary's. */
+  recordMatch(last: number, incarnation: number, nowUs: number): void {
+    const hasAdvanced = last > this.match || incarnation > this.incarnation
+    if (hasAdvanced) {
       this.match = last
-      this.#movedUs = nowUs
+      this.#lastProgressUs = nowUs
     }
-    if (life > this.life || !this.isKnown || this.needsWhole) this.#from(this.match + 1)
-    this.life = Math.max(this.life, life)
-    this.isKnown = true
+    if (incarnation > this.incarnation || !this.isPositionKnown || this.needsSnapshot) this.#rewindTo(this.match + 1)
+    this.incarnation = Math.max(this.incarnation, incarnation)
+    this.isPositionKnown = true
     this.next = Math.max(this.next, this.match + 1)
-    this.#window = this.#window.filter((one) => one.last > this.match)
-    if (this.sending !== null && last >= this.sending.whole.about.index) this.sending = null
-    this.needsWhole = false
+    this.#inFlight = this.#inFlight.filter((batch) => batch.last > this.match)
+    if (this.sending !== null && last >= this.sending.snapshot.about.index) this.sending = null
+    this.needsSnapshot = false
   }
 
-  /** Its log is none that goes on in the primary's. */
-  strays(life: number): void {
-    this.life = Math.max(this.life, life)
+  recordDivergence(incarnation: number): void {
+    this.incarnation = Math.max(this.incarnation, incarnation)
     this.match = 0
-    this.isKnown = true
-    this.needsWhole = true
-    this.#window = []
+    this.isPositionKnown = true
+    this.needsSnapshot = true
+    this.#inFlight = []
   }
 
-  /** What left may have been lost: it is sent again if nothing has come of it for so long. */
-  repeat(afterUs: number, nowUs: number): void {
-    if (this.#window.length > 0 && nowUs - this.#movedUs >= afterUs) this.#from(this.match + 1)
+  /** Rewinds to the match index if the in-flight entries have made no progress for `afterUs`. */
+  retransmitIfStalled(afterUs: number, nowUs: number): void {
+    if (this.#inFlight.length > 0 && nowUs - this.#lastProgressUs >= afterUs) this.#rewindTo(this.match + 1)
   }
 
-  #from(next: number): void {
+  #rewindTo(next: number): void {
     this.next = next
-    this.#window = []
+    this.#inFlight = []
   }
 }

@@ -1,90 +1,92 @@
-/** Everything a server of primary mode knows, and the effects of the step under way. The rules stand in the files beside this one. */
+/** The state of a server in primary mode, and the output of the current step. The protocol rules are functions over this state. */
 import { type EndpointId, emptyOutput, type Output, type Send } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
-import { Attempts } from '../led/attempts.ts'
+import { AttemptTracker } from '../led/attempts.ts'
 import type { ClientCommand } from '../led/command.ts'
 import type { NodeReply } from '../led/messages.ts'
-import { Store, type StoreResult } from '../led/store.ts'
-import { TurnedAwayClients } from '../led/turned-away.ts'
-import type { NodeRoleOptions } from '../mode.ts'
-import { type Bug, readBug } from './bugs.ts'
-import type { Incoming, Whole, Writing } from './copies.ts'
-import type { Duty } from './duty.ts'
+import { ReplicatedStore, type StoreResult } from '../led/store.ts'
+import { RefusedClients } from '../led/turned-away.ts'
+import type { NodeMachineOptions } from '../mode.ts'
+import { type PrimaryBug, parsePrimaryBug } from './bugs.ts'
+import type { IncomingSnapshot, PrimarySnapshot, SnapshotWrite } from './copies.ts'
+import type { PrimaryState } from './duty.ts'
 import { ServerLog } from './log.ts'
-import type { PeerMessage } from './messages.ts'
-import { type Entry, encodeEntry, encodeMap } from './record.ts'
-import { NO_MAP, type RoleMap, replicasAmong } from './role-map.ts'
-import { type PrimaryOptions, readOptions } from './settings.ts'
+import type { PrimaryPeerMessage } from './messages.ts'
+import { encodeEntry, encodeRoleMapRecord, type PrimaryLogEntry } from './record.ts'
+import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
+import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
 
 export class ServerState {
   readonly id: EndpointId
-  readonly bug: Bug
+  readonly bug: PrimaryBug
   readonly random: Random
-  readonly store: Store
-  /** The servers that are only there to be read. */
+  readonly store: ReplicatedStore
+  /** The read replicas. */
   readonly replicas: readonly EndpointId[]
   readonly log = new ServerLog()
-  readonly attempts = new Attempts()
-  readonly turnedAway = new TurnedAwayClients()
+  readonly attempts = new AttemptTracker()
+  readonly refusedClients = new RefusedClients()
   readonly dropped = new Map<string, number>()
   options: PrimaryOptions
 
   nowUs = 0
-  life = 1
-  map: RoleMap = NO_MAP
-  /** Its disk was lost, and the monitor has not taken note of that: it may lack what it once acknowledged. */
+  incarnation = 1
+  map: RoleMap = EMPTY_ROLE_MAP
+  /** Whether the disk was lost and the monitor has not yet noted it. The server may then lack entries that it acknowledged. */
   lost = false
-  /** What it does as the primary; null for everybody else. */
-  duty: Duty | null = null
-  /** The primary serves until then. */
+  /** Null unless this server is the primary. */
+  primaryState: PrimaryState | null = null
+  /** When the primary's lease expires; -Infinity if it has none. */
   leaseUntilUs = Number.NEGATIVE_INFINITY
   nextPingUs = 0
-  /** When it last heard from a primary that answers clients. */
-  heardServingUs = Number.NEGATIVE_INFINITY
-  /** The last entry for which it has told a client that its write is done. */
-  answered = 0
-  /** The last entry that clients may have been told of while it was last the primary: what it took over, and what was settled since. */
+  lastServingHeartbeatUs = Number.NEGATIVE_INFINITY
+  /** The highest index of a write that this server has acknowledged to a client. */
+  acknowledgedIndex = 0
+  /**
+   * The highest index that clients may have seen while this server was last the primary: the log that it took over, plus what it committed
+   * since.
+   */
   promised = 0
-  /** Reads that it has answered as the primary. */
   reads = 0
-  /** Entries that it had to give up, since a newer primary does not have them; and how many of them it had answered. */
+  /**
+   * Number of entries discarded because a newer primary lacks them; `discardedAnswered` counts those that had been acknowledged to clients.
+   */
   discarded = 0
   discardedAnswered = 0
 
-  /** Records of the `log` stream: handed out, and known to be on the disk. */
+  /** Number of WAL records written; `durable` counts those that are on disk. */
   position = 0
   durable = 0
-  /** The number of the newest series of chunks there. */
+  /** The id of the newest series of snapshot chunks in the WAL. */
   series = 0
-  /** Bytes of entries since the store was last written as a whole, and how large it was then. */
+  /** Bytes of entries logged since the last snapshot. */
   loggedBytes = 0
-  wholeBytes = 0
-  /** The newest copy of the whole store, and the one that is being written down. */
-  whole: Whole | null = null
-  writing: Writing | null = null
-  /** What may go from the disk once this record is on it. */
-  replaced: { readonly recordAt: number; readonly upTo: number } | null = null
-  incoming: Incoming | null = null
+  snapshotBytes = 0
+  snapshot: PrimarySnapshot | null = null
+  snapshotWrite: SnapshotWrite | null = null
+  /** The WAL can be discarded up to `upTo` once the record at `recordAt` is durable. */
+  pendingCompaction: { readonly recordAt: number; readonly upTo: number } | null = null
+  incomingSnapshot: IncomingSnapshot | null = null
 
   private output: Output = emptyOutput()
-  private gated: Send[] = []
+  private afterFsync: Send[] = []
 
-  constructor(given: NodeRoleOptions) {
-    this.id = given.id
-    this.bug = readBug(given.bug)
-    this.random = given.random
-    this.options = readOptions(given.settings)
-    this.replicas = replicasAmong(given.members, this.options.replicas)
-    this.store = new Store(this.options.sessions, given.bug)
+  constructor(roleOptions: NodeMachineOptions) {
+    this.id = roleOptions.id
+    this.bug = parsePrimaryBug(roleOptions.bug)
+    this.random = roleOptions.random
+    this.options = parsePrimaryOptions(roleOptions.settings)
+    this.replicas = readReplicasAmong(roleOptions.members, this.options.replicas)
+    this.store = new ReplicatedStore(this.options.sessions, roleOptions.bug)
   }
 
-  send(to: EndpointId, message: PeerMessage | NodeReply): void {
+  send(to: EndpointId, message: PrimaryPeerMessage | NodeReply): void {
     this.output.send.push({ to, message })
   }
 
-  /** Leaves once everything stored so far, this step included, is on the disk. */
-  sendDurably(to: EndpointId, message: PeerMessage): void {
-    this.gated.push({ to, message })
+  /** Sends the message once all records written so far, including this step's, are durable. */
+  sendDurably(to: EndpointId, message: PrimaryPeerMessage): void {
+    this.afterFsync.push({ to, message })
   }
 
   emit(type: string, fields: Readonly<Record<string, unknown>> = {}): void {
@@ -100,45 +102,43 @@ export class ServerState {
     return ++this.position
   }
 
-  /** Nothing up to this record is needed any more. */
   compact(upTo: number): void {
     if (upTo > 0) this.output.compact.push({ stream: 'log', upTo })
   }
 
   storeMap(): number {
-    return this.storeRecord(encodeMap(this.map, this.lost))
+    return this.storeRecord(encodeRoleMapRecord(this.map, this.lost))
   }
 
-  /** A new entry of the primary's own. */
-  appendOwn(command: ClientCommand): Entry {
+  appendAsPrimary(command: ClientCommand): PrimaryLogEntry {
     const entry = encodeEntry(this.log.last + 1, this.map.epoch, command)
     this.append(entry)
     return entry
   }
 
-  append(entry: Entry): void {
+  append(entry: PrimaryLogEntry): void {
     this.log.append(entry, this.storeRecord(entry.bytes))
     this.loggedBytes += entry.bytes.length
   }
 
-  apply({ index, command }: Entry): StoreResult | null {
+  apply({ index, command }: PrimaryLogEntry): StoreResult | null {
     return this.store.apply(index, this.bug === 'not-a-function' ? withTime(command, this.nowUs) : command).result
   }
 
   finish(deadlineUs: number): Output {
-    for (const { to, message } of this.gated) {
+    for (const { to, message } of this.afterFsync) {
       if (this.position <= this.durable || this.bug === 'reply-before-sync') this.output.send.push({ to, message })
       else this.output.sendAfter.push({ to, message, stream: 'log', upTo: this.position })
     }
-    const done = this.output
-    done.deadlineUs = deadlineUs
+    const output = this.output
+    output.deadlineUs = deadlineUs
     this.output = emptyOutput()
-    this.gated = []
-    return done
+    this.afterFsync = []
+    return output
   }
 }
 
-/** The `not-a-function` variant: what comes of the command depends on where and when it is applied. */
+/** The `not-a-function` variant makes a command nondeterministic by adding the local time. */
 function withTime(command: ClientCommand, nowUs: number): ClientCommand {
   return command.kind === 'write' && command.f === 'append' ? { ...command, value: `${command.value} at ${nowUs} µs;` } : command
 }

@@ -1,60 +1,63 @@
-/** How the lab sees a cluster with a primary: the subjects of `expect`, the status line's facts, a server's row, and events in words. */
+/** Presents primary mode to the lab: `expect` subjects, the cluster summary, status rows and event descriptions. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { isNode, some } from '../../machine/ids.ts'
-import type { Face, LogStrip, Weight } from '../face.ts'
-import type { Concern, DeadEnd, FaultView, NodeView, Settings, StatusFact, SubjectSpec, Summary } from '../mode.ts'
+import { abbreviateIds, isNode } from '../../machine/ids.ts'
+import type { LogStrip, NodeStatusRow, RoleClass } from '../face.ts'
+import type { ClusterSummary, DeadEnd, FaultView, HealthConcern, NodeView, Settings, StatusFact, SubjectSpec } from '../mode.ts'
 import type { MonitorStatus } from './appointing.ts'
-import type { Role, ServerStatus } from './inspect.ts'
-import { readOptions } from './settings.ts'
+import type { PrimaryNodeStatus, PrimaryRole } from './inspect.ts'
+import { parsePrimaryOptions } from './settings.ts'
 
-/** Older statuses say nothing about now. */
-const FRESH_MS = 1_500
+/** A status older than this is ignored. */
+const MAX_STATUS_AGE_MS = 1_500
 const UNKNOWN = '–'
 
-export type Seen = NodeView & { readonly status: ServerStatus }
+export type PrimaryNodeView = NodeView & { readonly status: PrimaryNodeStatus }
 
-export function readStatus(status: unknown): ServerStatus | null {
-  return typeof status === 'object' && status !== null && 'role' in status && 'settled' in status ? (status as ServerStatus) : null
+export function asPrimaryNodeStatus(status: unknown): PrimaryNodeStatus | null {
+  return typeof status === 'object' && status !== null && 'role' in status && 'settled' in status ? (status as PrimaryNodeStatus) : null
 }
 
-export function readMonitor(status: unknown): MonitorStatus | null {
+export function asMonitorStatus(status: unknown): MonitorStatus | null {
   return typeof status === 'object' && status !== null && 'role' in status && 'waitsFor' in status ? (status as MonitorStatus) : null
 }
 
-/** What the deciding monitor says that only an operator can resolve. Its advice is wrong until it has heard of every lost disk. */
-export function deadEnd({ members, up }: Pick<FaultView, 'members' | 'up'>, monitors: readonly NodeView[]): DeadEnd | null {
-  const said = monitors.flatMap(({ state, status }) => (state === 'live' ? (readMonitor(status) ?? []) : []))
-  const [deciding] = said.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)
-  return deciding !== undefined && members.every((id) => up(id) || deciding.lost.includes(id)) ? deciding.deadEnd : null
+/**
+ * Returns the active monitor's report of a state that only an operator can resolve. Its advice is withheld until it knows of every lost
+ * disk.
+ */
+export function deadEnd({ members, isUp: up }: Pick<FaultView, 'members' | 'isUp'>, monitors: readonly NodeView[]): DeadEnd | null {
+  const reported = monitors.flatMap(({ state, status }) => (state === 'live' ? (asMonitorStatus(status) ?? []) : []))
+  const [active] = reported.filter(({ role }) => role === 'monitor').sort((a, b) => b.epoch - a.epoch)
+  return active !== undefined && members.every((id) => up(id) || active.lost.includes(id)) ? active.deadEnd : null
 }
 
-export function fresh(nodes: readonly NodeView[]): readonly Seen[] {
+export function nodesWithFreshStatus(nodes: readonly NodeView[]): readonly PrimaryNodeView[] {
   return nodes.flatMap((node) => {
-    const status = readStatus(node.status)
-    return status !== null && node.state === 'live' && node.statusAgeMs <= FRESH_MS ? [{ ...node, status }] : []
+    const status = asPrimaryNodeStatus(node.status)
+    return status !== null && node.state === 'live' && node.statusAgeMs <= MAX_STATUS_AGE_MS ? [{ ...node, status }] : []
   })
 }
 
-function primaries(nodes: readonly NodeView[]): readonly Seen[] {
-  return fresh(nodes).filter(({ status }) => status.role === 'primary')
+function primaries(nodes: readonly NodeView[]): readonly PrimaryNodeView[] {
+  return nodesWithFreshStatus(nodes).filter(({ status }) => status.role === 'primary')
 }
 
-/** The primary of the highest epoch: an old one may not know yet that it was replaced. */
-export function primaryOf(nodes: readonly NodeView[]): Seen | null {
+/** Returns the primary of the highest epoch, since a deposed primary may not know yet that it was replaced. */
+export function primaryOf(nodes: readonly NodeView[]): PrimaryNodeView | null {
   const highest = highestEpoch(nodes)
   return primaries(nodes).find(({ status }) => status.epoch === highest) ?? null
 }
 
 function highestEpoch(nodes: readonly NodeView[]): number | null {
-  const epochs = fresh(nodes).map(({ status }) => status.epoch)
+  const epochs = nodesWithFreshStatus(nodes).map(({ status }) => status.epoch)
   return epochs.length === 0 ? null : Math.max(...epochs)
 }
 
-function aboutNode(
+function nodeSubject(
   name: string,
   help: string,
-  read: (status: ServerStatus, nodes: readonly NodeView[]) => string | number | null,
-  more: Pick<SubjectSpec, 'aside'> = {},
+  read: (status: PrimaryNodeStatus, nodes: readonly NodeView[]) => string | number | null,
+  more: Pick<SubjectSpec, 'hiddenInTable'> = {},
 ): SubjectSpec {
   return {
     ...more,
@@ -62,16 +65,16 @@ function aboutNode(
     args: 'node',
     help,
     read: (nodes, id) => {
-      const node = nodes.find((one) => one.id === id)
-      // What a sleeping server said last is not what it would say.
-      const status = node?.state === 'live' ? readStatus(node.status) : null
+      const node = nodes.find((candidate) => candidate.id === id)
+      // The last status of a paused server is out of date.
+      const status = node?.state === 'live' ? asPrimaryNodeStatus(node.status) : null
       return status === null ? null : read(status, nodes)
     },
   }
 }
 
-/** How many entries of the primary a server lacks; null while nobody is the primary. */
-function lagOf({ last }: ServerStatus, nodes: readonly NodeView[]): number | null {
+/** Number of the primary's entries that a server lacks; null if there is no primary. */
+function lagOf({ last }: PrimaryNodeStatus, nodes: readonly NodeView[]): number | null {
   const primary = primaryOf(nodes)
   return primary === null ? null : Math.max(0, primary.status.last - last)
 }
@@ -96,23 +99,23 @@ export const subjects: readonly SubjectSpec[] = [
     args: 'node',
     help: 'primary, backup, joining (it is behind), replica, or waiting for a first primary; of monitors: monitor, or standby',
     read: (nodes, id) => {
-      const node = nodes.find((one) => one.id === id && one.state === 'live')
-      return readStatus(node?.status)?.role ?? readMonitor(node?.status)?.role ?? null
+      const node = nodes.find((candidate) => candidate.id === id && candidate.state === 'live')
+      return asPrimaryNodeStatus(node?.status)?.role ?? asMonitorStatus(node?.status)?.role ?? null
     },
   },
-  aboutNode('epoch-known', 'the newest epoch that it knows', ({ epoch }) => epoch, { aside: true }),
-  aboutNode('last', 'the last entry of its log', ({ last }) => last),
-  aboutNode('lag', 'how many entries of the primary it lacks', lagOf),
-  aboutNode('lease', 'how long the primary may serve still, in milliseconds', ({ leaseMs }) => leaseMs),
-  aboutNode('discarded', 'entries that it had to give up, since the new primary does not have them', ({ discarded }) => discarded, {
-    aside: true,
+  nodeSubject('epoch-known', 'the newest epoch that it knows', ({ epoch }) => epoch, { hiddenInTable: true }),
+  nodeSubject('last', 'the last entry of its log', ({ last }) => last),
+  nodeSubject('lag', 'how many entries of the primary it lacks', lagOf),
+  nodeSubject('lease', 'how long the primary may serve still, in milliseconds', ({ leaseMs }) => leaseMs),
+  nodeSubject('discarded', 'entries that it had to give up, since the new primary does not have them', ({ discarded }) => discarded, {
+    hiddenInTable: true,
   }),
-  aboutNode('answered-lost', 'how many of those its clients had been told are done', ({ discardedAnswered }) => discardedAnswered, {
-    aside: true,
+  nodeSubject('answered-lost', 'how many of those its clients had been told are done', ({ discardedAnswered }) => discardedAnswered, {
+    hiddenInTable: true,
   }),
 ]
 
-export function summarize(nodes: readonly NodeView[]): Summary {
+export function summarize(nodes: readonly NodeView[]): ClusterSummary {
   const primary = primaryOf(nodes)
   const backups = primary?.status.map.backups.length
   return {
@@ -123,65 +126,76 @@ export function summarize(nodes: readonly NodeView[]): Summary {
   }
 }
 
-function concernOf(primary: Seen | null): Concern {
+function concernOf(primary: PrimaryNodeView | null): HealthConcern {
   if (primary === null) return { kind: 'unclear', why: 'there is no primary now' }
   const { map, followers, alone, replicas } = primary.status
   const unheard = followers.filter(({ isHeard }) => !isHeard).map(({ id }) => id)
-  if (unheard.length > 0) return { kind: 'degraded', why: `the primary does not hear ${some(unheard)}`, nodes: unheard }
+  if (unheard.length > 0) return { kind: 'degraded', why: `the primary does not hear ${abbreviateIds(unheard)}`, nodes: unheard }
   if (alone) return { kind: 'degraded', why: 'the primary answers alone: no backup kept up' }
   const joining = map.others.filter((id) => !replicas.includes(id))
-  if (joining.length > 0) return { kind: 'degraded', why: `${some(joining)} ${joining.length === 1 ? 'does' : 'do'} not count yet: behind` }
+  if (joining.length > 0)
+    return { kind: 'degraded', why: `${abbreviateIds(joining)} ${joining.length === 1 ? 'does' : 'do'} not count yet: behind` }
   return { kind: 'none' }
 }
 
-const WEIGHTS: Readonly<Record<Role, Weight>> = { primary: 'lead', backup: 'plain', joining: 'plain', replica: 'plain', waiting: 'none' }
+const WEIGHTS: Readonly<Record<PrimaryRole, RoleClass>> = {
+  primary: 'lead',
+  backup: 'plain',
+  joining: 'plain',
+  replica: 'plain',
+  waiting: 'none',
+}
 
-export function face(node: NodeView, nodes: readonly NodeView[], settings: Settings): Face {
-  if (!isNode(node.id)) return monitorFace(node)
-  const status = readStatus(node.status) ?? readStatus(node.lastStatus)
-  // What a sleeping server said last is still its log, but no role: others may have gone on without it.
-  const awake = node.state === 'live' ? status : null
+export function primaryStatusRow(node: NodeView, nodes: readonly NodeView[], settings: Settings): NodeStatusRow {
+  if (!isNode(node.id)) return monitorStatusRow(node)
+  const status = asPrimaryNodeStatus(node.status) ?? asPrimaryNodeStatus(node.lastStatus)
+  // A paused server's last status still describes its log, but not its role, which may have changed since.
+  const liveStatus = node.state === 'live' ? status : null
   const lag = status === null ? null : lagOf(status, nodes)
-  const hasLease = Number.isFinite(readOptions(settings).leaseUs)
+  const hasLease = Number.isFinite(parsePrimaryOptions(settings).leaseUs)
   return {
-    role: awake === null ? null : awake.role,
-    weight: awake === null ? 'none' : WEIGHTS[awake.role],
+    role: liveStatus === null ? null : liveStatus.role,
+    weight: liveStatus === null ? 'none' : WEIGHTS[liveStatus.role],
     facts: [
       { name: 'epoch', value: status === null ? UNKNOWN : String(status.epoch) },
       { name: 'last', value: status === null ? UNKNOWN : String(status.last) },
-      { name: 'lag', value: lag === null ? UNKNOWN : String(lag), ...(lag !== null && lag > 0 && awake === null ? { warn: true } : {}) },
-      ...(hasLease ? [leaseFact(awake)] : []),
+      {
+        name: 'lag',
+        value: lag === null ? UNKNOWN : String(lag),
+        ...(lag !== null && lag > 0 && liveStatus === null ? { warn: true } : {}),
+      },
+      ...(hasLease ? [leaseFact(liveStatus)] : []),
     ],
     strip: status === null ? null : stripOf(status, nodes),
   }
 }
 
-function leaseFact(status: ServerStatus | null): StatusFact {
+function leaseFact(status: PrimaryNodeStatus | null): StatusFact {
   if (status?.leaseMs == null) return { name: 'lease', value: UNKNOWN }
   return { name: 'lease', value: `${(status.leaseMs / 1_000).toFixed(1)}s`, ...(status.leaseMs === 0 ? { warn: true } : {}) }
 }
 
-function monitorFace({ state, status }: NodeView): Face {
-  const said = readMonitor(status)
+function monitorStatusRow({ state, status }: NodeView): NodeStatusRow {
+  const reported = asMonitorStatus(status)
   return {
-    role: state === 'live' ? (said?.role ?? 'monitor') : null,
+    role: state === 'live' ? (reported?.role ?? 'monitor') : null,
     weight: 'none',
-    facts: [{ name: 'epoch', value: said === null ? UNKNOWN : String(said.epoch) }],
+    facts: [{ name: 'epoch', value: reported === null ? UNKNOWN : String(reported.epoch) }],
     strip: null,
   }
 }
 
-/** Up to where every server that counts has it, the log is drawn as kept. */
-function stripOf({ tail, last }: ServerStatus, nodes: readonly NodeView[]): LogStrip {
+/** Builds the log strip of a status row. Entries up to the primary's commit index are drawn as committed. */
+function stripOf({ tail, last }: PrimaryNodeStatus, nodes: readonly NodeView[]): LogStrip {
   const shown = tail.reduce((sum, [, count]) => sum + count, 0)
   const settled = primaryOf(nodes)?.status.settled ?? last
   return { from: last - shown + 1, runs: tail, last, commit: Math.min(last, settled) }
 }
 
-type Event = { readonly type: string; readonly [field: string]: unknown }
+type PrimaryEvent = { readonly type: string; readonly [field: string]: unknown }
 
-/** Null: not worth a line. */
-const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string | null>> = {
+/** The text for each event type; null hides the event. */
+const EVENT_TEXTS: Readonly<Record<string, (node: EndpointId, event: PrimaryEvent) => string | null>> = {
   'became-primary': (node, { epoch }) => `${node} is the primary, epoch ${epoch}`,
   'was-replaced': (node, { epoch }) => `${node} knows that it is no longer the primary, epoch ${epoch}`,
   'takes-away': (node, { primary, epoch }) => `${node} removes ${primary} as the primary, epoch ${epoch}`,
@@ -191,19 +205,20 @@ const WORDS: Readonly<Record<string, (node: EndpointId, event: Event) => string 
   'answers-alone': (node, { after }) => `${node} answers without a backup: none kept up for ${after} ms`,
   'waits-again': (node) => `${node} waits for a backup again`,
   'lost-disk': (node) => `${node} lost its disk: it does not count until it has everything again`,
-  discarded: (node, { entries, answered }) => `${node} gives up ${plural(entries)} that no other server has${answeredWords(answered)}`,
+  discarded: (node, { entries, answered }) =>
+    `${node} gives up ${formatEntryCount(entries)} that no other server has${formatAcknowledged(answered)}`,
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
 }
 
-function plural(count: unknown): string {
+function formatEntryCount(count: unknown): string {
   return count === 1 ? '1 entry' : `${count} entries`
 }
 
-function answeredWords(answered: unknown): string {
+function formatAcknowledged(answered: unknown): string {
   if (answered === 0) return ''
   return `; clients had been told that ${answered === 1 ? '1 of them is' : `${answered} of them are`} done`
 }
 
-export function describe(node: EndpointId, event: Event): string | null {
-  return WORDS[event.type]?.(node, event) ?? null
+export function describePrimaryEvent(node: EndpointId, event: PrimaryEvent): string | null {
+  return EVENT_TEXTS[event.type]?.(node, event) ?? null
 }

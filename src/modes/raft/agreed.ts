@@ -1,17 +1,19 @@
-/** How far a majority is, as its leader knows it. */
+/** Computes how far a quorum has progressed, from the leader's per-follower state. */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Progress } from './progress.ts'
-import { quorumOf, reachedBy } from './quorum.ts'
+import type { FollowerProgress } from './progress.ts'
+import { highestReachedBy, quorumSize } from './quorum.ts'
 import type { RaftState } from './state.ts'
 
-/** The largest value that a majority has reached: `own` is the leader's, which counts only if it votes. */
-export function agreed(raft: RaftState, own: number, read: (peer: Progress) => number): number {
-  const told = (id: EndpointId): number => (id === raft.id ? own : toldBy(raft.leadership?.progress.get(id), read))
+/** Returns the largest value that a quorum has reached. `own` is the leader's value, which counts only if the leader is a voter. */
+export function quorumProgress(raft: RaftState, own: number, read: (peer: FollowerProgress) => number): number {
+  const valueFor = (id: EndpointId): number => (id === raft.id ? own : peerValue(raft.leadership?.progress.get(id), read))
   const { voters, ids } = raft.membership
-  return raft.bug === 'learners-count' ? reachedBy(ids.map(told), quorumOf(voters.length)) : raft.membership.reached(told)
+  return raft.bug === 'learners-count'
+    ? highestReachedBy(ids.map(valueFor), quorumSize(voters.length))
+    : raft.membership.quorumValue(valueFor)
 }
 
-/** One that lost its disk counts for nothing, whatever it said before. */
-function toldBy(peer: Progress | undefined, read: (peer: Progress) => number): number {
+/** A follower that lost its disk does not count, whatever it acknowledged before. */
+function peerValue(peer: FollowerProgress | undefined, read: (peer: FollowerProgress) => number): number {
   return peer === undefined || peer.lost ? Number.NEGATIVE_INFINITY : read(peer)
 }

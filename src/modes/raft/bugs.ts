@@ -1,7 +1,7 @@
-/** Known-bad variants: each breaks one rule on purpose, so that a checker or an invariant can be seen to bite. */
+/** Raft's known-bad variants. Each breaks one rule on purpose, to show that a checker or an invariant catches it. */
 import type { BugSpec } from '../mode.ts'
 
-export type Bug =
+export type RaftBug =
   | 'none'
   | 'double-vote'
   | 'commit-old-term'
@@ -45,7 +45,7 @@ export type Bug =
   | 'one-step-change'
   | 'trust-wiped'
 
-export const bugs: readonly (BugSpec & { readonly name: Exclude<Bug, 'none'> })[] = [
+export const bugs: readonly (BugSpec & { readonly name: Exclude<RaftBug, 'none'> })[] = [
   {
     name: 'double-vote',
     breaks: 'a node votes again in a term in which it has voted (§5.2)',
@@ -254,8 +254,8 @@ export const bugs: readonly (BugSpec & { readonly name: Exclude<Bug, 'none'> })[
   },
 ]
 
-/** Throws RangeError for a name no variant has. */
-export function readBug(name: string): Bug {
+/** Throws RangeError for an unknown variant. */
+export function parseRaftBug(name: string): RaftBug {
   if (name === 'none') return 'none'
   const spec = bugs.find((bug) => bug.name === name)
   if (spec === undefined) throw new RangeError(`no bug ${name} in raft`)

@@ -1,39 +1,40 @@
 /**
- * Whether a learner keeps up, told in rounds (dissertation §4.2.1): a round copies what the log held when it began. One that took less than an
- * election timeout shows that the learner would hold up nobody as a voter.
+ * Decides whether a learner has caught up (Raft dissertation §4.2.1). Each round replicates the log as of the round's start. A round
+ * shorter than an election timeout shows that the learner would not delay commits as a voter.
  */
-import type { Progress } from './progress.ts'
+import type { FollowerProgress } from './progress.ts'
 
-/** So many rounds in a row that take too long: it does not keep up. They go on, since a slow network may become a fast one. */
-export const MOST_ROUNDS = 10
+/** After this many slow rounds the learner is reported as too slow. Rounds continue, since the network may recover. */
+export const MAX_SLOW_ROUNDS = 10
 
-export class CatchUp {
+export class LearnerCatchUp {
   #target: number
   #startedUs: number
-  /** Rounds that ended too late, one after another. */
-  #slow = 0
-  /** How long the last of them took. */
-  #tookUs = 0
+  #slowRounds = 0
+  #lastRoundUs = 0
 
   constructor(last: number, nowUs: number) {
     this.#target = last
     this.#startedUs = nowUs
   }
 
-  /** True once a round was short enough. Only what it answered since the round began counts: an old answer says nothing of a dead node. */
-  look({ match, lastAckUs }: Progress, last: number, nowUs: number, longestUs: number): boolean {
+  /**
+   * Returns true once a round was short enough. Only acknowledgements since the round began count: an older one may be from a node now
+   * dead.
+   */
+  advance({ match, lastAckUs }: FollowerProgress, last: number, nowUs: number, maxRoundUs: number): boolean {
     if (match < this.#target || lastAckUs <= this.#startedUs) return false
-    this.#tookUs = lastAckUs - this.#startedUs
-    if (this.#tookUs < longestUs) return true
-    this.#slow++
+    this.#lastRoundUs = lastAckUs - this.#startedUs
+    if (this.#lastRoundUs < maxRoundUs) return true
+    this.#slowRounds++
     this.#target = last
     this.#startedUs = nowUs
     return false
   }
 
-  /** Why it is not promoted, once that is certain enough to be told; null before. */
-  get verdict(): string | null {
-    if (this.#slow < MOST_ROUNDS) return null
-    return `it does not keep up: ${this.#slow} rounds of copying took too long, the last ${Math.round(this.#tookUs / 1_000)} ms`
+  /** The reason why the learner is not promoted; null until `MAX_SLOW_ROUNDS` rounds were too slow. */
+  get tooSlowReason(): string | null {
+    if (this.#slowRounds < MAX_SLOW_ROUNDS) return null
+    return `it does not keep up: ${this.#slowRounds} rounds of copying took too long, the last ${Math.round(this.#lastRoundUs / 1_000)} ms`
   }
 }

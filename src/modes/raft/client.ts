@@ -1,26 +1,26 @@
-/** The client role of Raft mode. */
+/** The Raft client: the shared leader-based client with Raft's timeouts and wording. */
 
-import { LedClient } from '../led/client.ts'
-import type { Manner } from '../led/manner.ts'
-import type { ClientRoleOptions, Settings } from '../mode.ts'
-import { CHANGES } from './messages.ts'
-import { readOptions } from './settings.ts'
+import { LeaderClient } from '../led/client.ts'
+import type { ClientProfile } from '../led/manner.ts'
+import type { ClientMachineOptions, Settings } from '../mode.ts'
+import { MEMBERSHIP_OPERATIONS } from './messages.ts'
+import { parseRaftOptions } from './settings.ts'
 
-const WORDS: Manner['words'] = {
+const PHRASES: ClientProfile['phrases'] = {
   code: 'no-leader',
   knowsOne: 'knows a leader',
   knowsNone: 'knows no leader',
   leads: (node) => `${node} leads`,
-  otherLeads: (node, lead) => `${node} does not lead; ${lead} does`,
+  otherLeads: (node, leader) => `${node} does not lead; ${leader} does`,
 }
 
-export function raftManner(settings: Settings): Manner {
-  const { electionMinUs, electionMaxUs } = readOptions(settings)
-  return { mode: 'raft', gapUs: [electionMinUs, electionMaxUs], changes: CHANGES, words: WORDS }
+export function raftClientProfile(settings: Settings): ClientProfile {
+  const { electionMinUs, electionMaxUs } = parseRaftOptions(settings)
+  return { mode: 'raft', failoverUs: [electionMinUs, electionMaxUs], membershipOperations: MEMBERSHIP_OPERATIONS, phrases: PHRASES }
 }
 
-export class RaftClient extends LedClient {
-  constructor(options: ClientRoleOptions) {
-    super(options, raftManner(options.settings))
+export class RaftClient extends LeaderClient {
+  constructor(options: ClientMachineOptions) {
+    super(options, raftClientProfile(options.settings))
   }
 }

@@ -1,55 +1,52 @@
 /**
- * A growing list of numbers that costs no more than they do: in chunks, since an array that grows by half holds that half for nothing. Its
- * beginning may be dropped; what is left keeps its places.
+ * A growable list of numbers, stored in fixed-size chunks to avoid the spare capacity of a growing array. Dropping a prefix does not change
+ * the indexes of the rest.
  */
 
-const CHUNK = 4_096
+const CHUNK_LENGTH = 4_096
 
-export class Column {
+export class NumberColumn {
   readonly #chunks: Float64Array[] = []
-  /** Chunks before the first that is held. */
-  #dropped = 0
+  #droppedChunks = 0
   #first = 0
   #length = 0
 
-  /** Places up to the end, dropped ones too. */
+  /** The length, including the dropped prefix. */
   get length(): number {
     return this.#length
   }
 
   push(value: number): void {
-    const at = Math.floor(this.#length / CHUNK) - this.#dropped
-    if (at === this.#chunks.length) this.#chunks.push(new Float64Array(CHUNK))
+    const at = Math.floor(this.#length / CHUNK_LENGTH) - this.#droppedChunks
+    if (at === this.#chunks.length) this.#chunks.push(new Float64Array(CHUNK_LENGTH))
     const chunk = this.#chunks[at]
-    if (chunk !== undefined) chunk[this.#length % CHUNK] = value
+    if (chunk !== undefined) chunk[this.#length % CHUNK_LENGTH] = value
     this.#length++
   }
 
-  /** Undefined outside of the list, and where it was dropped. */
+  /** Returns undefined if the index is out of range or was dropped. */
   at(index: number): number | undefined {
     if (index < this.#first || index >= this.#length) return undefined
-    return this.#chunks[Math.floor(index / CHUNK) - this.#dropped]?.[index % CHUNK]
+    return this.#chunks[Math.floor(index / CHUNK_LENGTH) - this.#droppedChunks]?.[index % CHUNK_LENGTH]
   }
 
-  /** Drops what lies behind this many. */
-  cut(length: number): void {
+  truncate(length: number): void {
     if (length >= this.#length) return
     this.#length = Math.max(length, this.#first)
-    this.#chunks.length = Math.min(this.#chunks.length, Math.ceil(this.#length / CHUNK) - this.#dropped)
+    this.#chunks.length = Math.min(this.#chunks.length, Math.ceil(this.#length / CHUNK_LENGTH) - this.#droppedChunks)
   }
 
-  /** Drops what lies before this place. */
-  drop(before: number): void {
+  dropBefore(before: number): void {
     this.#first = Math.max(this.#first, Math.min(before, this.#length))
-    const gone = Math.floor(this.#first / CHUNK) - this.#dropped
-    this.#chunks.splice(0, gone)
-    this.#dropped += gone
+    const count = Math.floor(this.#first / CHUNK_LENGTH) - this.#droppedChunks
+    this.#chunks.splice(0, count)
+    this.#droppedChunks += count
   }
 
-  /** Holds nothing, and goes on at this place. */
-  restart(length: number): void {
+  /** Empties the list; the next value pushed gets the index `length`. */
+  resetTo(length: number): void {
     this.#chunks.length = 0
-    this.#dropped = Math.floor(length / CHUNK)
+    this.#droppedChunks = Math.floor(length / CHUNK_LENGTH)
     this.#first = length
     this.#length = length
   }

@@ -1,32 +1,32 @@
-/** The commands of the log, as people read them. */
+/** Formats log commands for display. */
 import type { OperationValue } from '../limits.ts'
-import type { Command } from './entry.ts'
+import type { RaftCommand } from './entry.ts'
 
-const LONGEST_VALUE = 120
-/** In a row of the screen, beside what became of it. */
-const LONGEST_WRITE = 32
+const MAX_VALUE_LENGTH = 120
+/** A write must fit on one screen row together with its outcome. */
+const MAX_WRITE_LENGTH = 32
 
-/** `put city Roma` */
-export function writeWords(command: Extract<Command, { kind: 'write' }>): string {
-  return cutTo(`${command.f} ${command.key} ${valueIn(command) ?? ''}`.trimEnd(), LONGEST_WRITE) ?? ''
+/** Returns text such as `put city Roma`. */
+export function formatWrite(command: Extract<RaftCommand, { kind: 'write' }>): string {
+  return truncateNullable(`${command.f} ${command.key} ${formatCommandValue(command) ?? ''}`.trimEnd(), MAX_WRITE_LENGTH) ?? ''
 }
 
-export function valueIn(command: Command): string | null {
-  if (command.kind === 'members') return cutTo(command.membership.words, LONGEST_VALUE)
-  return command.kind === 'write' ? withFence(valueForPeople(command.value), command.fence) : null
+export function formatCommandValue(command: RaftCommand): string | null {
+  if (command.kind === 'members') return truncateNullable(command.membership.description, MAX_VALUE_LENGTH)
+  return command.kind === 'write' ? withFence(formatValue(command.value), command.fence) : null
 }
 
-/** `late (fence printer:1)` */
+/** Returns text such as `late (fence printer:1)`. */
 function withFence(value: string | null, fence: string | undefined): string | null {
   return fence === undefined ? value : `${value ?? ''} (fence ${fence})`.trimStart()
 }
 
-function valueForPeople(value: OperationValue): string | null {
-  if (value === null || typeof value === 'string') return cutTo(value, LONGEST_VALUE)
+function formatValue(value: OperationValue): string | null {
+  if (value === null || typeof value === 'string') return truncateNullable(value, MAX_VALUE_LENGTH)
   const [old, next] = value
-  return `${cutTo(old, LONGEST_VALUE) ?? 'none'} → ${cutTo(next, LONGEST_VALUE) ?? 'none'}`
+  return `${truncateNullable(old, MAX_VALUE_LENGTH) ?? 'none'} → ${truncateNullable(next, MAX_VALUE_LENGTH) ?? 'none'}`
 }
 
-export function cutTo(text: string | null, length: number): string | null {
+export function truncateNullable(text: string | null, length: number): string | null {
   return text === null || text.length <= length ? text : `${text.slice(0, length - 1)}…`
 }

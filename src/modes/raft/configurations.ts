@@ -1,66 +1,65 @@
-/** The memberships that stand in a log, by the index of their entries. The newest is in force, committed or not, until it is cut away. */
+/** The configurations in a Raft log, by entry index. The newest is in effect, committed or not, unless it is truncated. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Membership } from './membership.ts'
 
-interface Configured {
-  /** 0: none of the log's own, it was given at the start. */
+interface ConfigurationEntry {
+  /** The log index, or 0 for the initial configuration. */
   readonly index: number
   readonly membership: Membership
 }
 
-export class Configurations {
-  #known: readonly [Configured, ...Configured[]]
+export class ConfigurationHistory {
+  #entries: readonly [ConfigurationEntry, ...ConfigurationEntry[]]
 
-  /** `first` is in force where the log says nothing. */
-  constructor(first: Membership) {
-    this.#known = [{ index: 0, membership: first }]
+  /** `initial` applies until the log contains a configuration. */
+  constructor(initial: Membership) {
+    this.#entries = [{ index: 0, membership: initial }]
   }
 
   get newest(): Membership {
     return this.#newest.membership
   }
 
-  /** Where the newest stands in the log. */
+  /** The log index of the newest configuration. */
   get index(): number {
     return this.#newest.index
   }
 
-  /** Who belongs, and who ever did as far as the log says. */
-  get everybody(): readonly EndpointId[] {
-    return [...new Set(this.#known.flatMap(({ membership }) => membership.ids))]
+  /** Ids of all current and former members that the log mentions. */
+  get allKnownIds(): readonly EndpointId[] {
+    return [...new Set(this.#entries.flatMap(({ membership }) => membership.ids))]
   }
 
-  /** The one that was in force for a log that ended there: a snapshot up to this index has it. */
+  /** Returns the configuration in effect at this index, which a snapshot up to the index must contain. */
   at(index: number): Membership {
-    return (this.#known.findLast((one) => one.index <= index) ?? this.#known[0]).membership
+    return (this.#entries.findLast((entry) => entry.index <= index) ?? this.#entries[0]).membership
   }
 
-  /** Null: as far as the log says it never belonged. */
+  /** Returns the newest configuration that includes the node, or null if none does. */
   newestWith(id: EndpointId): Membership | null {
-    return this.#known.findLast(({ membership }) => membership.has(id))?.membership ?? null
+    return this.#entries.findLast(({ membership }) => membership.has(id))?.membership ?? null
   }
 
   append(index: number, membership: Membership): void {
-    this.#known = [...this.#known, { index, membership }]
+    this.#entries = [...this.#entries, { index, membership }]
   }
 
-  /** The entries from this index on were cut. */
   truncateFrom(index: number): void {
-    const [oldest, ...later] = this.#known
-    this.#known = [oldest, ...later.filter((one) => one.index < index)]
+    const [oldest, ...later] = this.#entries
+    this.#entries = [oldest, ...later.filter((entry) => entry.index < index)]
   }
 
-  /** A snapshot up to `index` has it, and stands for everything up to there. */
-  replace(index: number, membership: Membership): void {
-    this.#known = [{ index, membership }, ...this.#known.filter((one) => one.index > index)]
+  /** Replaces all configurations up to `index` with the one from a snapshot. */
+  compactTo(index: number, membership: Membership): void {
+    this.#entries = [{ index, membership }, ...this.#entries.filter((entry) => entry.index > index)]
   }
 
-  /** The log goes, and begins anew behind `index`, where this one is in force. */
-  restart(index: number, membership: Membership): void {
-    this.#known = [{ index, membership }]
+  /** Discards all configurations and starts again with `membership` at `index`. */
+  resetTo(index: number, membership: Membership): void {
+    this.#entries = [{ index, membership }]
   }
 
-  get #newest(): Configured {
-    return this.#known.at(-1) ?? this.#known[0]
+  get #newest(): ConfigurationEntry {
+    return this.#entries.at(-1) ?? this.#entries[0]
   }
 }

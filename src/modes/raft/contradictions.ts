@@ -1,25 +1,25 @@
-/** Settings of which each is right alone, and which no cluster can have together. Each reason says what to type instead. */
+/** Rejects combinations of Raft settings that are valid one by one but cannot work together. Each message says what to change. */
 import { formatDuration } from '../../machine/units.ts'
 import type { Settings } from '../mode.ts'
-import { type RaftOptions, readOptions } from './settings.ts'
+import { parseRaftOptions, type RaftOptions } from './settings.ts'
 
-export function refuse(given: Settings): string | null {
-  const options = readOptions(given)
-  return lateHeartbeat(options) ?? (options.reads === 'lease' ? noLease(options) : null)
+export function findSettingsConflict(given: Settings): string | null {
+  const options = parseRaftOptions(given)
+  return heartbeatConflict(options) ?? (options.reads === 'lease' ? leaseConflict(options) : null)
 }
 
-/** A follower that hears nothing for its election timeout asks for votes: a heartbeat must come before. */
-function lateHeartbeat({ electionMinUs, heartbeatUs }: RaftOptions): string | null {
+/** The heartbeat interval must be shorter than the election timeout, or followers start elections between heartbeats. */
+function heartbeatConflict({ electionMinUs, heartbeatUs }: RaftOptions): string | null {
   if (heartbeatUs < electionMinUs) return null
-  const better = Math.floor(electionMinUs / 3_000)
-  const instead = better > 0 ? `; try heartbeat=${better}ms` : ''
+  const suggestedMs = Math.floor(electionMinUs / 3_000)
+  const suggestion = suggestedMs > 0 ? `; try heartbeat=${suggestedMs}ms` : ''
   return (
-    `heartbeat=${text(heartbeatUs)} must be shorter than the shortest election timeout, ${text(electionMinUs)}: ` +
-    `followers would ask for votes between two heartbeats${instead}`
+    `heartbeat=${formatUs(heartbeatUs)} must be shorter than the shortest election timeout, ${formatUs(electionMinUs)}: ` +
+    `followers would ask for votes between two heartbeats${suggestion}`
   )
 }
 
-function noLease({ checkQuorum, leaseRefusal, electionMinUs, heartbeatUs, leasePercent }: RaftOptions): string | null {
+function leaseConflict({ checkQuorum, leaseRefusal, electionMinUs, heartbeatUs, leasePercent }: RaftOptions): string | null {
   if (!leaseRefusal) {
     return 'reads=lease needs lease-refusal=on: without it no follower promises to elect nobody else, and no leader gets a lease'
   }
@@ -29,11 +29,11 @@ function noLease({ checkQuorum, leaseRefusal, electionMinUs, heartbeatUs, leaseP
   const leaseUs = (electionMinUs * leasePercent) / 100
   if (leaseUs > heartbeatUs) return null
   return (
-    `a lease would last ${text(leaseUs)} (lease-percent=${leasePercent} of the shortest election timeout, ${text(electionMinUs)}), and end before ` +
-    `the next heartbeat renews it: heartbeat=${text(heartbeatUs)} must be shorter`
+    `a lease would last ${formatUs(leaseUs)} (lease-percent=${leasePercent} of the shortest election timeout, ${formatUs(electionMinUs)}), and end before ` +
+    `the next heartbeat renews it: heartbeat=${formatUs(heartbeatUs)} must be shorter`
   )
 }
 
-function text(us: number): string {
+function formatUs(us: number): string {
   return formatDuration(us / 1_000)
 }

@@ -1,22 +1,27 @@
-/** A Raft node in its row: what it is to the others, how far its log is, and the newest entries of it. */
-import type { Face, LogStrip, Weight } from '../face.ts'
+/** Builds a Raft node's status row: its role, log indexes, lag, and the terms of its newest entries. */
+import type { LogStrip, NodeStatusRow, RoleClass } from '../face.ts'
 import type { NodeView, StatusFact } from '../mode.ts'
 import type { RaftStatus } from './inspect.ts'
-import type { Role } from './state.ts'
-import { FRESH_MS, leaderOf, roleOf, statusOf } from './view.ts'
+import type { RaftRole } from './state.ts'
+import { displayRoleOf, findRaftLeader, MAX_STATUS_AGE_MS, raftStatusOf } from './view.ts'
 
-const WEIGHTS: Readonly<Record<Role, Weight>> = { follower: 'plain', 'pre-candidate': 'seek', candidate: 'seek', leader: 'lead' }
+const ROLE_CLASSES: Readonly<Record<RaftRole, RoleClass>> = {
+  follower: 'plain',
+  'pre-candidate': 'seek',
+  candidate: 'seek',
+  leader: 'lead',
+}
 const UNKNOWN = '–'
 
-export function face(node: NodeView, nodes: readonly NodeView[]): Face {
-  const said = statusOf(node) ?? statusOf({ ...node, status: node.lastStatus })
-  const status = inStep(said, nodes)
-  const lag: StatusFact = { name: 'lag', ...lagOf(node, said, nodes) }
-  // What a sleeping node said last is still its log, but no role: others may have gone on without it.
-  const awake = node.state === 'live' ? status : null
+export function raftStatusRow(node: NodeView, nodes: readonly NodeView[]): NodeStatusRow {
+  const reported = raftStatusOf(node) ?? raftStatusOf({ ...node, status: node.lastStatus })
+  const status = clampToLeader(reported, nodes)
+  const lag: StatusFact = { name: 'lag', ...lagOf(node, reported, nodes) }
+  // A paused node's last status still describes its log, but its role may be out of date.
+  const liveStatus = node.state === 'live' ? status : null
   return {
-    role: awake === null ? null : roleOf(awake, node.id, nodes),
-    weight: awake === null ? 'none' : WEIGHTS[awake.role],
+    role: liveStatus === null ? null : displayRoleOf(liveStatus, node.id, nodes),
+    weight: liveStatus === null ? 'none' : ROLE_CLASSES[liveStatus.role],
     facts: [
       ...(['term', 'last', 'commit', 'applied'] as const).map((name) => ({
         name,
@@ -29,49 +34,49 @@ export function face(node: NodeView, nodes: readonly NodeView[]): Face {
 }
 
 /**
- * Nodes speak one after another, so under load a follower tells of entries that its leader did not have yet when it spoke. It is shown as far as
- * the leader had come, as its lag is: up to there their logs are the same, since the follower's newest entry is of the leader's own term.
+ * Clamps a follower's indexes to the leader's. Statuses are sampled at different times, so under load a follower may report entries that
+ * the leader's status lacks. Their logs match up to there, since the follower's last entry is of the leader's term.
  */
-function inStep(status: RaftStatus | null, nodes: readonly NodeView[]): RaftStatus | null {
+function clampToLeader(status: RaftStatus | null, nodes: readonly NodeView[]): RaftStatus | null {
   if (status === null) return null
   const [leader, other] = nodes.flatMap((node) => {
-    const said = node.statusAgeMs <= FRESH_MS ? statusOf(node) : null
-    return said?.role === 'leader' && said.term === status.lastTerm ? [said] : []
+    const reported = node.statusAgeMs <= MAX_STATUS_AGE_MS ? raftStatusOf(node) : null
+    return reported?.role === 'leader' && reported.term === status.lastTerm ? [reported] : []
   })
-  // Two in one term: that is the fault to be seen.
+  // Do not clamp if there are two leaders in one term: that violation must stay visible.
   if (leader === undefined || other !== undefined || status.last < leader.last) return status
   const { last, tail, uncommitted } = leader
-  // Before a leader has committed an entry of its own term, others may know better what is committed (§8).
+  // Until a leader commits an entry of its own term, a follower's commit index may be ahead of the leader's (Raft paper §8).
   const hasCommitted = uncommitted < (tail.at(-1)?.[1] ?? 0)
   const commit = Math.min(status.commit, hasCommitted ? leader.commit : last)
   return { ...status, last, tail, commit, applied: Math.min(status.applied, commit) }
 }
 
 /**
- * How many of the leader's entries are not on this node. A new leader knows of nobody's log until it has asked, and never of that of one which is
- * dead or cut off: what the node itself said last counts too.
+ * Returns the number of the leader's entries that this node lacks. The node's own last status is used too, because a new leader has no
+ * match index for a follower that it has not reached.
  */
-function lagOf({ id, state }: NodeView, said: RaftStatus | null, nodes: readonly NodeView[]): Omit<StatusFact, 'name'> {
-  const leader = leaderOf(nodes)
+function lagOf({ id, state }: NodeView, reported: RaftStatus | null, nodes: readonly NodeView[]): Omit<StatusFact, 'name'> {
+  const leader = findRaftLeader(nodes)
   if (leader === null) return { value: UNKNOWN }
   if (leader.id === id) return { value: '0' }
-  const peer = leader.status.peers.find((one) => one.id === id)
-  // Of a log that may be gone from its disk nobody knows anything, whatever was acknowledged before.
-  if (peer === undefined || (state === 'dead' && said === null)) return { value: UNKNOWN }
-  const shared = peer.lost || said === null ? 0 : sharedEnd(said, leader.status)
+  const peer = leader.status.peers.find((candidate) => candidate.id === id)
+  // A dead node without a status may have lost its log, so its lag is unknown despite earlier acknowledgements.
+  if (peer === undefined || (state === 'dead' && reported === null)) return { value: UNKNOWN }
+  const shared = peer.lost || reported === null ? 0 : lastCommonIndex(reported, leader.status)
   const behind = Math.max(0, leader.status.last - Math.max(peer.match, shared))
   return { value: String(behind), ...(peer.acknowledged && !peer.lost ? {} : { warn: true }) }
 }
 
-/** The last index up to which two logs are known to be the same: entries of one index and term are, and all before them (§5.3). */
-function sharedEnd(one: RaftStatus, other: RaftStatus): number {
-  const [terms, others] = [termsOf(one), termsOf(other)]
-  for (let index = Math.min(one.last, other.last); index > one.commit; index--) {
+/** Returns the last index up to which two logs are known to be equal, by the Log Matching property (Raft paper §5.3). */
+function lastCommonIndex(log: RaftStatus, other: RaftStatus): number {
+  const [terms, others] = [termsOf(log), termsOf(other)]
+  for (let index = Math.min(log.last, other.last); index > log.commit; index--) {
     const term = terms.get(index)
     if (term === undefined) break
     if (term === others.get(index)) return index
   }
-  return Math.min(one.commit, other.last)
+  return Math.min(log.commit, other.last)
 }
 
 function termsOf({ tail, last }: RaftStatus): ReadonlyMap<number, number> {

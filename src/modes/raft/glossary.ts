@@ -1,7 +1,7 @@
-/** Raft's words, for who meets them on the screen first. */
-import type { Term } from '../mode.ts'
+/** Definitions of the Raft terms that appear on screen, for beginners. */
+import type { GlossaryEntry } from '../mode.ts'
 
-export const glossary: readonly Term[] = [
+export const glossary: readonly GlossaryEntry[] = [
   { word: 'leader', means: 'the one server that takes writes and tells the others; elected by a majority' },
   { word: 'follower', means: 'a server that copies what the leader sends, and votes' },
   { word: 'candidate', means: 'a server that heard no leader for a while and asks the others for their votes' },

@@ -1,100 +1,99 @@
-/** What screens, health, `expect` and invariants may ask a node. Answers are plain data of at most 64 KB and change nothing. */
+/** Read-only queries on a Raft node, for views, health, `expect` and invariants. Results are plain data of at most 64 KB. */
 import { unreachable } from '../../machine/assert.ts'
-import type { EndpointId, Facts, InspectQuery } from '../../machine/contract.ts'
-import { chain, EMPTY_DIGEST, showDigest } from '../led/digest.ts'
+import type { EndpointId, InspectQuery, ResultFacts } from '../../machine/contract.ts'
+import { EMPTY_DIGEST, extendDigest, formatDigest } from '../led/digest.ts'
 import { utf8Length } from '../limits.ts'
-import { cutTo, valueIn } from './command-words.ts'
-import type { Command } from './entry.ts'
+import { formatCommandValue, truncateNullable } from './command-words.ts'
+import type { RaftCommand } from './entry.ts'
 import type { RaftLog } from './log.ts'
-import { hears } from './members.ts'
-import type { RaftState, Role } from './state.ts'
+import { isRecentlyActive } from './members.ts'
+import type { RaftRole, RaftState } from './state.ts'
 
-/** How many chunks of a snapshot a follower has, `of` so many. */
+/** Progress of a snapshot transfer: the follower has `chunks` out of `of` chunks. */
 export interface SnapshotProgress {
-  /** The last entry that it covers. */
+  /** Index of the last entry that the snapshot covers. */
   readonly index: number
   readonly chunks: number
   readonly of: number
 }
 
-export interface PeerStatus {
+export interface RaftPeerStatus {
   readonly id: EndpointId
   readonly match: number
   readonly next: number
   readonly state: 'probe' | 'replicate' | 'snapshot'
-  /** What it gets in the place of entries that are gone; null when it needs no snapshot. */
+  /** The snapshot transfer to this follower; null if none is in progress. */
   readonly snapshot: SnapshotProgress | null
   readonly inflight: number
   readonly inflightBytes: number
-  /** Milliseconds since its last answer in this term; null if there was none. */
+  /** Milliseconds since the follower's last reply in this term; null if there was none. */
   readonly ackAgeMs: number | null
-  /** Answered within the longest election timeout; a new leader has not had the time to ask, so its followers are given one. */
+  /** Whether the follower replied within the maximum election timeout. Also true during that time after an election. */
   readonly acknowledged: boolean
   readonly lost: boolean
 }
 
 export interface RaftStatus {
-  readonly role: Role
+  readonly role: RaftRole
   readonly term: number
   readonly vote: EndpointId | null
   readonly leader: EndpointId | null
-  /** How many belong to the cluster, as this node knows it; and who. */
+  /** Number of members in this node's current configuration. */
   readonly members: number
-  /** Where the log begins: everything before is in a snapshot. */
+  /** Index of the first entry in the log. Earlier entries were compacted into a snapshot. */
   readonly first: number
   readonly voters: readonly EndpointId[]
-  /** The voters before, while a change of voters is under way. */
+  /** The old voters during joint consensus; otherwise empty. */
   readonly outgoing: readonly EndpointId[]
   readonly learners: readonly EndpointId[]
-  /** Learners that stay what they are. */
+  /** Learners that are not promoted automatically. */
   readonly standbys: readonly EndpointId[]
-  /** What this node is by its own log: `outsider` to one that does not name it. */
+  /** This node's place in its own configuration; `outsider` if it is not a member. */
   readonly standing: 'voter' | 'learner' | 'outsider'
   readonly last: number
   readonly lastTerm: number
-  /** The last entry that this node's newest snapshot covers; 0 without one. */
+  /** Index of the last entry covered by this node's newest snapshot; 0 if there is none. */
   readonly snapshot: number
-  /** Bytes of that snapshot. */
   readonly snapshotBytes: number
   readonly commit: number
   readonly applied: number
-  /** Entries behind the commit index. */
+  /** Number of entries after the commit index. */
   readonly uncommitted: number
   /** The last index that is durable on this node. */
   readonly durable: number
-  /** Hash chain over the whole log, and over its committed part. */
+  /** Hash chain over the whole log; `commitDigest` covers only the committed prefix. */
   readonly digest: string
   readonly commitDigest: string
   /**
-   * The terms of the newest entries as runs, oldest first: so many entries of that term. They end at `last`, and may begin with the last entry
-   * before `first`, whose term is still known.
+   * The terms of the newest entries, run-length encoded, oldest first. The runs end at `last`, and may include the entry just before
+   * `first`.
    */
   readonly tail: readonly (readonly [term: number, count: number])[]
-  /** Empty unless leader. */
-  readonly peers: readonly PeerStatus[]
+  /** The progress of each follower; empty unless this node is the leader. */
+  readonly peers: readonly RaftPeerStatus[]
   readonly electionsStarted: number
   readonly electionsWon: number
-  /** Bytes of this leadership's uncommitted entries. */
+  /** Bytes of uncommitted entries appended in this leader's term. */
   readonly uncommittedBytes: number
-  /** Reads that it answered under a lease, without asking the others. */
+  /** Number of reads served under the leader lease, without a heartbeat round. */
   readonly leaseReads: number
   readonly sessions: number
-  /** Hash chain over every change of the session table; equal at equal `applied`. */
+  /** Hash chain over every update of the session table. Equal on nodes with the same `applied` index. */
   readonly sessionDigest: string
   readonly lostDisk: boolean
-  /** The life (incarnation) of this node. */
+  /** This node's incarnation. */
   readonly life: number
-  /** Messages dropped, by reason. */
+  /** Number of dropped messages, by reason. */
   readonly dropped: Readonly<Record<string, number>>
 }
 
-export interface LogLine {
+export interface RaftLogLine {
   readonly index: number
   readonly term: number
-  /** `noop open`, or the operation. */
+  /** `noop`, `open`, `members`, or the name of the write operation. */
   readonly kind: string
   readonly key: string | null
-  /** For people: long values are cut, a cas reads `old → new`. */
+  /** The value for display: long values are truncated, and a cas is shown as `old → new`. */
   readonly value: string | null
   readonly client: EndpointId | null
   readonly session: number | null
@@ -104,68 +103,71 @@ export interface LogLine {
   readonly digest: string
 }
 
-export interface LogAnswer {
-  /** Where the log begins: everything before is in a snapshot. */
+export interface RaftLogPage {
+  /** Index of the first entry in the log. Earlier entries were compacted into a snapshot. */
   readonly first: number
   readonly last: number
   readonly commit: number
-  /** Ascending. */
-  readonly entries: readonly LogLine[]
+  /** The requested entries, in ascending index order. */
+  readonly entries: readonly RaftLogLine[]
 }
 
-export interface PeekAnswer {
+export interface RaftPeekResult {
   readonly key: string
-  /** This node's own copy; null when absent. A value over 60,000 bytes is cut. */
+  /** The value in this node's local store, or null if absent. A value over 60,000 bytes is truncated. */
   readonly value: string | null
   readonly applied: number
-  /** Another group of nodes has this key. */
+  /** Set if another replica group owns the key. */
   readonly elsewhere?: true
 }
 
-/** The question `store`, which reads it all. */
+/** The result of the `store` query, which hashes the entire store. */
 export interface StoreDigest {
   readonly applied: number
-  /** Over everything that the stores and the sessions hold: equal stores have equal ones. */
+  /** Hash of all state machines and sessions. Equal stores have equal digests. */
   readonly digest: string
 }
 
-const MOST_LINES = 200
-const MOST_LOG_BYTES = 48_000
+const MAX_LINES = 200
+const MAX_LOG_BYTES = 48_000
 
-export function inspect(raft: RaftState, query: InspectQuery): RaftStatus | LogAnswer | PeekAnswer | StoreDigest | Facts | null {
+export function inspectRaft(
+  raft: RaftState,
+  query: InspectQuery,
+): RaftStatus | RaftLogPage | RaftPeekResult | StoreDigest | ResultFacts | null {
   switch (query.what) {
     case 'status':
-      return status(raft)
+      return statusOf(raft)
     case 'log':
-      return logLines(raft, query.from, query.limit ?? MOST_LINES)
+      return logLines(raft, query.from, query.limit ?? MAX_LINES)
     case 'peek':
       return peek(raft, query.key)
     case 'mode':
-      return aboutStores(raft, query.about, query.args.key ?? '')
+      return inspectStore(raft, query.about, query.args.key ?? '')
     default:
       return unreachable(query)
   }
 }
 
-function peek({ store, applied }: RaftState, key: string): PeekAnswer {
-  const { status, value } = store.ask(key)
-  return { key, value: fitting(value), applied, ...(status === 'moved' && { elsewhere: true }) }
+function peek({ store, applied }: RaftState, key: string): RaftPeekResult {
+  const { status, value } = store.readResponse(key)
+  return { key, value: truncateToFit(value), applied, ...(status === 'moved' && { elsewhere: true }) }
 }
 
-/** `locks`, `queues`, and `parts` where keys are spread over groups: what the store here knows of one now. */
-function aboutStores(raft: RaftState, about: string, key: string): StoreDigest | Facts | null {
+/** Answers the mode-specific queries `store`, `locks`, `queues` and `parts` (shards) from the local store. */
+function inspectStore(raft: RaftState, about: string, key: string): StoreDigest | ResultFacts | null {
   if (about === 'store') return digestOf(raft)
-  if (about === 'parts') return raft.store.part(key)
-  return about === 'locks' || about === 'queues' ? raft.store.look(about, key, raft.clock.read(raft.nowUs)) : null
+  if (about === 'parts') return raft.store.shardFacts(key)
+  return about === 'locks' || about === 'queues' ? raft.store.factsOf(about, key, raft.clock.read(raft.nowUs)) : null
 }
 
 function digestOf(raft: RaftState): StoreDigest {
   let digest = EMPTY_DIGEST
-  for (const part of raft.store.snapshot()) digest = chain(digest, part)
-  return { applied: raft.applied, digest: showDigest(digest) }
+  for (const part of raft.store.snapshot()) digest = extendDigest(digest, part)
+  return { applied: raft.applied, digest: formatDigest(digest) }
 }
 
-function status(raft: RaftState): RaftStatus {
+function statusOf(raft: RaftState): RaftStatus {
   const { log, membership, snapshots } = raft
   return {
     role: raft.role,
@@ -190,7 +192,7 @@ function status(raft: RaftState): RaftStatus {
     digest: log.digestAt(log.last),
     commitDigest: log.digestAt(log.commit),
     tail: tailOf(log),
-    peers: peers(raft),
+    peers: peerStatuses(raft),
     electionsStarted: raft.electionsStarted,
     electionsWon: raft.electionsWon,
     uncommittedBytes: raft.leadership?.uncommittedBytes ?? 0,
@@ -198,13 +200,13 @@ function status(raft: RaftState): RaftStatus {
     sessions: raft.store.sessionCount,
     sessionDigest: raft.store.sessionDigest,
     lostDisk: raft.lostDisk,
-    life: raft.life,
+    life: raft.incarnation,
     dropped: Object.fromEntries(raft.dropped),
   }
 }
 
-/** As many entries as a row on a wide screen has cells. */
-const MOST_TAIL = 64
+/** Enough entries to fill a status row on a wide screen. */
+const MAX_TAIL_ENTRIES = 64
 
 function standingOf({ id, membership }: RaftState): RaftStatus['standing'] {
   if (membership.isVoter(id)) return 'voter'
@@ -213,7 +215,7 @@ function standingOf({ id, membership }: RaftState): RaftStatus['standing'] {
 
 function tailOf(log: RaftLog): RaftStatus['tail'] {
   const runs: [term: number, count: number][] = []
-  for (let index = Math.max(1, log.before.index, log.last - MOST_TAIL + 1); index <= log.last; index++) {
+  for (let index = Math.max(1, log.before.index, log.last - MAX_TAIL_ENTRIES + 1); index <= log.last; index++) {
     const term = log.termAt(index) ?? 0
     const run = runs.at(-1)
     if (run?.[0] === term) run[1]++
@@ -222,44 +224,44 @@ function tailOf(log: RaftLog): RaftStatus['tail'] {
   return runs
 }
 
-function peers(raft: RaftState): readonly PeerStatus[] {
+function peerStatuses(raft: RaftState): readonly RaftPeerStatus[] {
   const { leadership, nowUs } = raft
   if (leadership === null) return []
   return [...leadership.progress.values()].map((peer) => ({
     id: peer.id,
     match: peer.match,
     next: peer.next,
-    state: peer.sending === null ? peer.state : 'snapshot',
-    snapshot: peer.sending?.progress ?? null,
+    state: peer.snapshotTransfer === null ? peer.state : 'snapshot',
+    snapshot: peer.snapshotTransfer?.progress ?? null,
     inflight: peer.inflight,
     inflightBytes: peer.inflightBytes,
     ackAgeMs: Number.isFinite(peer.lastAckUs) ? Math.round((nowUs - peer.lastAckUs) / 1_000) : null,
-    acknowledged: hears(raft, peer.id),
+    acknowledged: isRecentlyActive(raft, peer.id),
     lost: peer.lost,
   }))
 }
 
-/** From `from` upward, or the newest; as many as fit. */
-function logLines(raft: RaftState, from: number | undefined, limit: number): LogAnswer {
+/** Returns the entries from index `from`, or the newest ones, up to the size limit. */
+function logLines(raft: RaftState, from: number | undefined, limit: number): RaftLogPage {
   const { log } = raft
-  const count = Math.max(0, Math.min(limit, MOST_LINES, log.last - log.before.index))
-  const entries: LogLine[] = []
+  const count = Math.max(0, Math.min(limit, MAX_LINES, log.last - log.before.index))
+  const entries: RaftLogLine[] = []
   let bytes = 0
   const first = Math.max(log.first, from ?? log.last - count + 1)
-  // The newest end is what people ask for, so without `from` the oldest lines give way.
+  // Without `from` the newest entries matter most, so the size limit drops the oldest.
   const indexes = Array.from({ length: Math.min(count, Math.max(0, log.last - first + 1)) }, (_, i) => first + i)
   if (from === undefined) indexes.reverse()
   for (const index of indexes) {
     const line = describeEntry(raft, index)
     bytes += utf8Length(JSON.stringify(line))
-    if (bytes > MOST_LOG_BYTES) break
+    if (bytes > MAX_LOG_BYTES) break
     entries.push(line)
   }
   if (from === undefined) entries.reverse()
   return { first: log.first, last: log.last, commit: log.commit, entries }
 }
 
-function describeEntry(raft: RaftState, index: number): LogLine {
+function describeEntry(raft: RaftState, index: number): RaftLogLine {
   const command = raft.log.commandAt(index)
   const write = command.kind === 'write' ? command : null
   return {
@@ -267,7 +269,7 @@ function describeEntry(raft: RaftState, index: number): LogLine {
     term: raft.log.termAt(index) ?? 0,
     kind: write === null ? command.kind : write.f,
     key: write?.key ?? null,
-    value: valueIn(command),
+    value: formatCommandValue(command),
     client: clientOf(command),
     session: write?.session ?? null,
     serial: write?.serial ?? null,
@@ -276,10 +278,10 @@ function describeEntry(raft: RaftState, index: number): LogLine {
   }
 }
 
-function clientOf(command: Command): EndpointId | null {
+function clientOf(command: RaftCommand): EndpointId | null {
   return command.kind === 'noop' || command.kind === 'members' ? null : command.client
 }
 
-function fitting(value: string | null): string | null {
-  return value === null || utf8Length(value) <= 60_000 ? value : cutTo(value, 15_000)
+function truncateToFit(value: string | null): string | null {
+  return value === null || utf8Length(value) <= 60_000 ? value : truncateNullable(value, 15_000)
 }

@@ -1,87 +1,89 @@
 /**
- * Lease reads (dissertation §6.4.1): while a majority has promised to elect nobody else, a leader answers reads from its own copy, without asking
- * the others each time.
+ * Lease reads (Raft dissertation §6.4.1): while a quorum has promised not to elect another leader, the leader serves reads locally.
  *
- * Its heartbeats ask for the promise. A voter keeps it on its own clock from when the heartbeat came. The leader counts its lease from when the
- * heartbeat left, which was earlier, and uses only a part of the time, since clocks drift apart. A restart forgets the promise, but not how long one
- * may be: for so long a restarted voter elects nobody.
+ * Heartbeats request the promise. A voter times it on its own clock from the heartbeat's arrival. The leader times its lease from the
+ * earlier moment of sending, and uses only part of the duration to allow for clock drift. A restart forgets the promise but not its maximum
+ * length, and the voter does not vote for that long.
  *
- * The host reads the clock after it has read the datagrams of a step. So a lease that lasts at `nowUs` lasted when the question came. If the process
- * is stopped before the answer leaves, the answer comes late, but it was true after the question had been asked.
+ * The host reads the clock after it has received a step's datagrams, so a lease that is valid at `nowUs` was valid when the read arrived. A
+ * process pause before the reply is sent only delays a result that was correct after the read began.
  */
-import { agreed } from './agreed.ts'
+import { quorumProgress } from './agreed.ts'
 import type { RaftState } from './state.ts'
 
-interface Round {
+interface HeartbeatRound {
   readonly number: number
   readonly sentUs: number
 }
 
-/** What a leader knows of its own lease. */
-export class Lease {
-  /** The lead was offered to somebody, whom others may elect whatever they promised. It stays so for the whole term: the offer may arrive late. */
-  isOver = false
-  /** Rounds of heartbeats that asked for a promise and may still count, oldest first. */
-  #rounds: readonly Round[] = []
+/** The leader's record of the heartbeat rounds on which its lease is based. */
+export class LeaderLease {
+  /** Set once TimeoutNow is sent, which overrides the promises. It stays set for the term, since the message may arrive late. */
+  isRevoked = false
+  /** Heartbeat rounds that requested a promise and have not expired, oldest first. */
+  #rounds: readonly HeartbeatRound[] = []
   #lengthUs = 0
 
-  asked(round: number, nowUs: number, lengthUs: number): void {
-    // Who answered an earlier round may have promised a shorter time.
-    const known = lengthUs === this.#lengthUs ? this.#rounds : []
-    this.#rounds = [...known.filter(({ sentUs }) => nowUs - sentUs < lengthUs), { number: round, sentUs: nowUs }]
+  recordRound(round: number, nowUs: number, lengthUs: number): void {
+    // If the lease length changed, discard earlier rounds: their promises may be shorter.
+    const valid = lengthUs === this.#lengthUs ? this.#rounds : []
+    this.#rounds = [...valid.filter(({ sentUs }) => nowUs - sentUs < lengthUs), { number: round, sentUs: nowUs }]
     this.#lengthUs = lengthUs
   }
 
-  /** The end of the lease if a majority has answered this round or later ones. */
-  untilUs(round: number): number {
+  /** Returns the end of the lease, given that a quorum has promised in this round or a later one. */
+  expiryUs(round: number): number {
     const found = this.#rounds.find(({ number }) => number === round)
     return found === undefined ? Number.NEGATIVE_INFINITY : found.sentUs + this.#lengthUs
   }
 }
 
-/** Leader: a round of heartbeats begins. How long it asks its voters to elect nobody else; 0: it wants no lease. */
-export function askForPromise(raft: RaftState): number {
+/** Called by the leader at the start of a heartbeat round. Returns the promise duration to request, or 0 if lease reads are off. */
+export function requestLeasePromise(raft: RaftState): number {
   const { leadership, options, nowUs } = raft
   if (leadership === null || options.reads !== 'lease') return 0
-  leadership.lease.asked(leadership.round, nowUs, lengthUs(raft))
+  leadership.lease.recordRound(leadership.round, nowUs, leaseLengthUs(raft))
   return options.electionMinUs
 }
 
-/** The rest of the promise is for clocks that drift apart. */
-function lengthUs({ options, bug }: RaftState): number {
+/** The lease is shorter than the promise, as a margin for clock drift. */
+function leaseLengthUs({ options, bug }: RaftState): number {
   const percent = bug === 'no-lease-margin' ? 100 : options.leasePercent
   return Math.floor((options.electionMinUs * percent) / 100)
 }
 
-/** Whether this node leads, and nobody else can have been elected yet. */
+/** Whether this node is the leader and its lease guarantees that no other leader has been elected. */
 export function holdsLease(raft: RaftState): boolean {
   const { leadership, options, bug, nowUs } = raft
-  if (leadership === null || options.reads !== 'lease' || leadership.lease.isOver) return false
+  if (leadership === null || options.reads !== 'lease' || leadership.lease.isRevoked) return false
   if (bug === 'lease-from-answer') {
-    return nowUs < agreed(raft, nowUs, (peer) => (peer.promised > 0 ? peer.lastAckUs : Number.NEGATIVE_INFINITY)) + lengthUs(raft)
+    return (
+      nowUs <
+      quorumProgress(raft, nowUs, (peer) => (peer.promisedRound > 0 ? peer.lastAckUs : Number.NEGATIVE_INFINITY)) + leaseLengthUs(raft)
+    )
   }
-  const lookedAtUs = bug === 'lease-by-timer' ? leadership.nextHeartbeatUs - options.heartbeatUs : nowUs
-  return lookedAtUs < leadership.lease.untilUs(agreed(raft, leadership.round, (peer) => peer.promised))
+  const checkedAtUs = bug === 'lease-by-timer' ? leadership.nextHeartbeatUs - options.heartbeatUs : nowUs
+  return checkedAtUs < leadership.lease.expiryUs(quorumProgress(raft, leadership.round, (peer) => peer.promisedRound))
 }
 
-/** The lead is offered to another node: the voters may elect it from now on, whatever they promised this leader. */
-export function endLease({ leadership, bug }: RaftState): void {
-  if (leadership !== null && bug !== 'lease-after-transfer') leadership.lease.isOver = true
+/** Revokes the lease on a leadership transfer, since voters may elect the target despite their promises. */
+export function revokeLease({ leadership, bug }: RaftState): void {
+  if (leadership !== null && bug !== 'lease-after-transfer') leadership.lease.isRevoked = true
 }
 
-/** Voter: a leader asks it to elect nobody else for so long. For how long it promises that; 0: it does not. */
-export function promise(raft: RaftState, askedUs: number): number {
-  if (askedUs === 0 || !raft.options.leaseRefusal || raft.lostDisk || !raft.storeLongestPromise(askedUs)) return 0
-  raft.boundUntilUs = Math.max(raft.boundUntilUs, raft.nowUs + askedUs)
-  return askedUs
+/** Promises the leader not to vote for `requestedUs`. Returns the promised duration, or 0 if no promise is made. */
+export function grantLeasePromise(raft: RaftState, requestedUs: number): number {
+  if (requestedUs === 0 || !raft.options.leaseRefusal || raft.lostDisk || !raft.storeLongestPromise(requestedUs)) return 0
+  raft.promisedUntilUs = Math.max(raft.promisedUntilUs, raft.nowUs + requestedUs)
+  return requestedUs
 }
 
-/** A restarted voter does not know whether it had just promised something. */
-export function waitForOldPromises(raft: RaftState): void {
-  if (raft.bug !== 'forget-promise') raft.boundUntilUs = raft.nowUs + raft.longestPromiseUs
+/** A restarted voter may have just made a lease promise, so it does not vote for the longest promise duration. */
+export function honourOldPromises(raft: RaftState): void {
+  if (raft.bug !== 'forget-promise') raft.promisedUntilUs = raft.nowUs + raft.longestPromiseUs
 }
 
-/** It may have promised a leader to elect nobody else, itself included. */
-export function isBound(raft: RaftState): boolean {
-  return raft.nowUs < raft.boundUntilUs
+/** Whether a lease promise may still forbid this node to vote, even for itself. */
+export function hasActivePromise(raft: RaftState): boolean {
+  return raft.nowUs < raft.promisedUntilUs
 }

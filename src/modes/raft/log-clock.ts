@@ -1,19 +1,19 @@
 /**
- * The time that the log tells: milliseconds, the same on every node, and never going back. Stores measure leases by it. A leader stamps what
- * needs it; all others learn it as they apply. It runs on each node's own monotonic clock, so no jump of a wall clock moves it. A new leader
- * counts from when it heard of the last stamp, and a restart from there too: a lease may last longer for that, never shorter.
+ * Log time: a monotonic clock in milliseconds, replicated through the log, by which locks and queues measure leases. The leader stamps
+ * entries, and followers learn the time as they apply them. It advances with each node's monotonic clock, so wall-clock jumps have no
+ * effect. A failover or restart resumes from the last stamp, which can lengthen a lease but never shorten it.
  */
 export class LogClock {
-  /** How far the log's time is ahead of this node's clock. Whatever arrives late shows less than the truth, so the most is the best. */
-  private aheadMs = Number.NEGATIVE_INFINITY
+  /** Log time minus local time. Delayed stamps underestimate the offset, so the maximum is the best estimate. */
+  private offsetMs = Number.NEGATIVE_INFINITY
 
-  /** The log's time is this by now, or later. */
-  see(timeMs: number, nowUs: number): void {
-    this.aheadMs = Math.max(this.aheadMs, timeMs - Math.floor(nowUs / 1_000))
+  /** Records that log time is at least `timeMs` now. */
+  observe(timeMs: number, nowUs: number): void {
+    this.offsetMs = Math.max(this.offsetMs, timeMs - Math.floor(nowUs / 1_000))
   }
 
-  /** After it has seen one. */
+  /** Returns the current log time. Valid only after `observe` has been called. */
   read(nowUs: number): number {
-    return Math.floor(nowUs / 1_000) + this.aheadMs
+    return Math.floor(nowUs / 1_000) + this.offsetMs
   }
 }

@@ -1,70 +1,70 @@
 /**
- * What becomes of a membership by each change. Learners come and go in one step, since they never count. Voters change in two: first a
- * majority of those before and of those to come is needed, then only of the new ones (§6, joint consensus).
+ * Pure functions that derive the next configuration. Learners are added and removed in one step. Voter changes take two steps, through
+ * joint consensus (Raft paper §6).
  */
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber } from '../../machine/ids.ts'
-import { Membership, type MembershipParts } from './membership.ts'
+import { compareIds } from '../../machine/ids.ts'
+import { Membership, type MembershipFields } from './membership.ts'
 
 export function withLearner(before: Membership, id: EndpointId, standby: boolean): Membership {
-  const standbys = standby ? plus(before.standbys, id) : before.standbys
-  return changed(before, { learners: plus(before.learners, id), standbys })
+  const standbys = standby ? withId(before.standbys, id) : before.standbys
+  return applyChange(before, { learners: withId(before.learners, id), standbys })
 }
 
-/** It is to be promoted once it has caught up, or not until somebody asks for it. */
-export function asStandby(before: Membership, id: EndpointId, standby: boolean): Membership {
-  return changed(before, { standbys: standby ? plus(before.standbys, id) : minus(before.standbys, id) })
+/** Sets whether a learner is a standby, which is promoted only on request rather than once it has caught up. */
+export function withStandbyFlag(before: Membership, id: EndpointId, standby: boolean): Membership {
+  return applyChange(before, { standbys: standby ? withId(before.standbys, id) : withoutId(before.standbys, id) })
 }
 
-export function promoted(before: Membership, id: EndpointId): Membership {
-  return changed(before, {
-    voters: plus(before.voters, id),
-    learners: minus(before.learners, id),
-    standbys: minus(before.standbys, id),
+export function withPromoted(before: Membership, id: EndpointId): Membership {
+  return applyChange(before, {
+    voters: withId(before.voters, id),
+    learners: withoutId(before.learners, id),
+    standbys: withoutId(before.standbys, id),
   })
 }
 
-export function without(before: Membership, id: EndpointId): Membership {
-  return changed(before, {
-    voters: minus(before.voters, id),
-    learners: minus(before.learners, id),
-    standbys: minus(before.standbys, id),
+export function withoutMember(before: Membership, id: EndpointId): Membership {
+  return applyChange(before, {
+    voters: withoutId(before.voters, id),
+    learners: withoutId(before.learners, id),
+    standbys: withoutId(before.standbys, id),
   })
 }
 
-/** Its disk is lost, and what it promised on it: it goes on as a new node, a learner, whose word counts from this life on. */
-export function renewed(before: Membership, id: EndpointId, life: number): Membership {
-  return changed(before, {
-    voters: minus(before.voters, id),
-    learners: plus(before.learners, id),
-    since: { ...before.since, [id]: life },
+/** Readmits a node that lost its disk as a new learner, trusted from this incarnation on. */
+export function withReadmitted(before: Membership, id: EndpointId, incarnation: number): Membership {
+  return applyChange(before, {
+    voters: withoutId(before.voters, id),
+    learners: withId(before.learners, id),
+    since: { ...before.since, [id]: incarnation },
   })
 }
 
-/** The second half of a change of voters: those before are no longer needed. */
-export function settled(joint: Membership): Membership {
-  return new Membership(tidy({ ...partsOf(joint), outgoing: [] }))
+/** Completes a voter change by dropping the outgoing voters. */
+export function leaveJoint(joint: Membership): Membership {
+  return new Membership(pruneRemoved({ ...fieldsOf(joint), outgoing: [] }))
 }
 
-function changed(before: Membership, parts: Partial<MembershipParts>): Membership {
-  const changesVoters = parts.voters !== undefined && parts.voters.length !== before.voters.length
-  return new Membership(tidy({ ...partsOf(before), ...parts, outgoing: changesVoters ? before.voters : [] }))
+function applyChange(before: Membership, fields: Partial<MembershipFields>): Membership {
+  const changesVoters = fields.voters !== undefined && fields.voters.length !== before.voters.length
+  return new Membership(pruneRemoved({ ...fieldsOf(before), ...fields, outgoing: changesVoters ? before.voters : [] }))
 }
 
-/** Of those that are gone nothing is kept. */
-function tidy(parts: Required<MembershipParts>): MembershipParts {
-  const { ids } = new Membership(parts)
-  return { ...parts, since: Object.fromEntries(Object.entries(parts.since).filter(([id]) => ids.includes(id))) }
+/** Drops the `since` entries of nodes that are not members. */
+function pruneRemoved(fields: Required<MembershipFields>): MembershipFields {
+  const { ids } = new Membership(fields)
+  return { ...fields, since: Object.fromEntries(Object.entries(fields.since).filter(([id]) => ids.includes(id))) }
 }
 
-function partsOf({ voters, outgoing, learners, standbys, since }: Membership): Required<MembershipParts> {
+function fieldsOf({ voters, outgoing, learners, standbys, since }: Membership): Required<MembershipFields> {
   return { voters, outgoing, learners, standbys, since }
 }
 
-function plus(ids: readonly EndpointId[], id: EndpointId): readonly EndpointId[] {
-  return ids.includes(id) ? ids : [...ids, id].sort(byNumber)
+function withId(ids: readonly EndpointId[], id: EndpointId): readonly EndpointId[] {
+  return ids.includes(id) ? ids : [...ids, id].sort(compareIds)
 }
 
-function minus(ids: readonly EndpointId[], id: EndpointId): readonly EndpointId[] {
-  return ids.filter((one) => one !== id)
+function withoutId(ids: readonly EndpointId[], id: EndpointId): readonly EndpointId[] {
+  return ids.filter((other) => other !== id)
 }

@@ -1,138 +1,137 @@
 /**
- * What people ask of the membership: `join n6`, `promote n6`, `leave n2`, `transfer n3`. A client asks the leader again and again until it is
- * so, whoever leads by then. Each question names the term and the configuration that its client knows, and nothing begins under another:
- * a copy that comes late, when the node may have joined again, does nothing.
+ * Handles the client requests `join`, `promote`, `leave`, `remove` and `transfer`. The client polls the current leader until the change is
+ * done. Each request names a term and a configuration index and starts nothing under any other, so a delayed duplicate is harmless.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import type { ChangeAnswer } from '../led/messages.ts'
-import { asStandby, withLearner, without } from './member-changes.ts'
-import { canServe, hears, install, whyNoChange } from './members.ts'
+import type { ChangeProgress } from '../led/messages.ts'
+import { withLearner, withoutMember, withStandbyFlag } from './member-changes.ts'
+import { appendConfiguration, changeBlocker, hasActiveQuorum, isRecentlyActive } from './members.ts'
 import type { Membership } from './membership.ts'
-import type { ChangeQuestion } from './messages.ts'
+import type { MembershipRequest } from './messages.ts'
 import { refuseClient } from './refusal.ts'
-import { heartbeat } from './replication.ts'
+import { sendHeartbeats } from './replication.ts'
 import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
 import { beginTransfer } from './transfer.ts'
 
-type Ask = ChangeQuestion
+type ChangeRequest = MembershipRequest
 
-export function handleChange(raft: RaftState, client: EndpointId, ask: Ask): void {
+export function handleChangeRequest(raft: RaftState, client: EndpointId, change: ChangeRequest): void {
   const { term, log } = raft
-  const { request, attempt } = ask
+  const { request, attempt } = change
   if (raft.leadership === null) {
     refuseClient(raft, { client, request, attempt }, 'no-leader', true)
     return
   }
   const { refusedChanges, begunChanges } = raft.leadership
-  const { state, why } = refusedChanges.get(request) ?? answerTo(raft, ask)
+  const { state, why } = refusedChanges.get(request) ?? processChange(raft, change)
   if (state === 'refused') reached(situations.changeRefused)
-  // Its client was told that it certainly did not happen: a copy that comes later must find it so.
-  if (state === 'refused') refusedChanges.keep(request, { state, why })
-  const certain = state === 'refused' && begunChanges.get(request) === undefined ? { neverBegun: true } : {}
-  raft.send(client, { type: 'change-reply', request, attempt, state, why, term, index: log.configurations.index, ...certain })
+  // The client treats a refusal as definite, so later duplicates of the request must be refused too.
+  if (state === 'refused') refusedChanges.getOrInsert(request, { state, why })
+  const neverBegunField = state === 'refused' && begunChanges.get(request) === undefined ? { neverBegun: true } : {}
+  raft.send(client, { type: 'change-reply', request, attempt, state, why, term, index: log.configurations.index, ...neverBegunField })
 }
 
-function answerTo(raft: RaftState, ask: Ask): ChangeAnswer {
-  switch (ask.f) {
+function processChange(raft: RaftState, change: ChangeRequest): ChangeProgress {
+  switch (change.f) {
     case 'join':
     case 'promote':
-      return takeIn(raft, ask)
+      return processJoin(raft, change)
     case 'leave':
     case 'remove':
-      return letGo(raft, ask)
+      return processLeave(raft, change)
     case 'transfer':
-      return transfer(raft, ask)
+      return processTransfer(raft, change)
   }
 }
 
-function takeIn(raft: RaftState, ask: Ask): ChangeAnswer {
+function processJoin(raft: RaftState, change: ChangeRequest): ChangeProgress {
   const { membership } = raft
-  const { node, standby } = ask
-  if (membership.voters.includes(node)) return settledOr(raft, `${node} is becoming a voter`)
+  const { node, standby } = change
+  if (membership.voters.includes(node)) return doneIfCommitted(raft, `${node} is becoming a voter`)
   const isStandby = membership.standbys.includes(node)
   if (!membership.learners.includes(node)) {
-    if (ask.f === 'promote') return { state: 'refused', why: `${node} is no member: join ${node} first` }
-    return whenFree(raft, ask, () => install(raft, withLearner(membership, node, standby)))
+    if (change.f === 'promote') return { state: 'refused', why: `${node} is no member: join ${node} first` }
+    return beginIfAllowed(raft, change, () => appendConfiguration(raft, withLearner(membership, node, standby)))
   }
-  if (standby && isStandby) return settledOr(raft, `${node} is becoming a learner`)
-  if (isStandby !== standby) return whenFree(raft, ask, () => install(raft, asStandby(membership, node, standby)))
-  return catchingUp(raft, node)
+  if (standby && isStandby) return doneIfCommitted(raft, `${node} is becoming a learner`)
+  if (isStandby !== standby)
+    return beginIfAllowed(raft, change, () => appendConfiguration(raft, withStandbyFlag(membership, node, standby)))
+  return catchUpStatus(raft, node)
 }
 
-function catchingUp(raft: RaftState, node: EndpointId): ChangeAnswer {
+function catchUpStatus(raft: RaftState, node: EndpointId): ChangeProgress {
   const { leadership, log } = raft
-  if (!hears(raft, node)) return { state: 'waiting', why: `${node} does not answer` }
-  const verdict = leadership?.catchUps.get(node)?.verdict ?? null
-  if (verdict !== null) return { state: 'slow', why: `${node} gets the log and does not vote: ${verdict}` }
+  if (!isRecentlyActive(raft, node)) return { state: 'waiting', why: `${node} does not answer` }
+  const slowReason = leadership?.catchUps.get(node)?.tooSlowReason ?? null
+  if (slowReason !== null) return { state: 'slow', why: `${node} gets the log and does not vote: ${slowReason}` }
   const match = leadership?.progress.get(node)?.match ?? 0
   return { state: 'waiting', why: `${node} has ${match} of ${log.last} entries` }
 }
 
-function letGo(raft: RaftState, ask: Ask): ChangeAnswer {
+function processLeave(raft: RaftState, change: ChangeRequest): ChangeProgress {
   const { membership } = raft
-  const { node } = ask
-  if (!membership.has(node)) return settledOr(raft, `${node} is on its way out`)
+  const { node } = change
+  if (!membership.has(node)) return doneIfCommitted(raft, `${node} is on its way out`)
   if (membership.outgoing.includes(node) && !membership.voters.includes(node)) return { state: 'waiting', why: `${node} is on its way out` }
-  const next = without(membership, node)
+  const next = withoutMember(membership, node)
   if (next.voters.length === 0) return { state: 'refused', why: `${node} is the last voter` }
-  if (!canServe(raft, next)) {
-    const silent = next.voters.filter((id) => !hears(raft, id))
-    return { state: 'refused', why: `of ${next.voters.join(' ')} too few would be left: ${silent.join(' ')} cannot vote now` }
+  if (!hasActiveQuorum(raft, next)) {
+    const unresponsive = next.voters.filter((id) => !isRecentlyActive(raft, id))
+    return { state: 'refused', why: `of ${next.voters.join(' ')} too few would be left: ${unresponsive.join(' ')} cannot vote now` }
   }
-  const busy = whyNoChange(raft)
-  if (busy !== null) return { state: 'waiting', why: busy }
-  // Only now: what was proven earlier may be so no more.
-  if (!haveProven(raft, next, ask.request)) return { state: 'waiting', why: `${raft.id} asks those that would be left` }
-  return whenFree(raft, ask, () => install(raft, next))
+  const blocker = changeBlocker(raft)
+  if (blocker !== null) return { state: 'waiting', why: blocker }
+  // Check the quorum only after other changes have finished, since an earlier check could be out of date.
+  if (!hasFreshQuorum(raft, next, change.request)) return { state: 'waiting', why: `${raft.id} asks those that would be left` }
+  return beginIfAllowed(raft, change, () => appendConfiguration(raft, next))
 }
 
 /**
- * Whether a majority of those that would be left has answered since this was asked first. One that was heard a moment ago may have died and lost its
- * disk since: a change that needs it would count at once, and never be over.
+ * Whether a quorum of the next configuration has replied since this request first arrived. A recently active node may have lost its disk
+ * since, and a change that depends on it would take effect at once but never commit.
  */
-function haveProven(raft: RaftState, next: Membership, request: string): boolean {
+function hasFreshQuorum(raft: RaftState, next: Membership, request: string): boolean {
   const { leadership, bug } = raft
   if (leadership === null) return false
-  // These two begin a change whatever is under way.
+  // These known-bad variants start a change regardless of other changes in progress.
   if (bug === 'overlapping-changes' || bug === 'one-step-change') return true
-  const isNew = leadership.proofs.get(request) === undefined
-  const since = leadership.proofs.keep(request, leadership.round)
-  if (isNew) heartbeat(raft)
+  const isNew = leadership.quorumCheckRounds.get(request) === undefined
+  const sinceRound = leadership.quorumCheckRounds.getOrInsert(request, leadership.round)
+  if (isNew) sendHeartbeats(raft)
   return next.hasQuorum((id) => {
     const peer = leadership.progress.get(id)
-    return id === raft.id || (peer !== undefined && peer.round > since && !peer.lost)
+    return id === raft.id || (peer !== undefined && peer.round > sinceRound && !peer.lost)
   })
 }
 
-function transfer(raft: RaftState, ask: Ask): ChangeAnswer {
-  const { node, request } = ask
+function processTransfer(raft: RaftState, change: ChangeRequest): ChangeProgress {
+  const { node, request } = change
   if (node === raft.id) return { state: 'done', why: '' }
   if (!raft.membership.voters.includes(node)) return { state: 'refused', why: `${node} does not vote, so it cannot lead` }
-  const known = raft.leadership?.transfer ?? null
-  if (known?.request === request) {
-    if (known.state === 'under-way') return { state: 'waiting', why: `${raft.id} brings ${node} up to date` }
-    // The order to campaign may still be on its way.
+  const current = raft.leadership?.transfer ?? null
+  if (current?.request === request) {
+    if (current.state === 'under-way') return { state: 'waiting', why: `${raft.id} brings ${node} up to date` }
+    // The outcome is indeterminate: the TimeoutNow message may still be in flight.
     return { state: 'slow', why: `${node} did not take over in time; ${raft.id} leads on, unless ${node} still hears of it` }
   }
-  if (!hears(raft, node)) return { state: 'refused', why: `${node} does not answer` }
-  return whenFree(raft, ask, () => beginTransfer(raft, node, request))
+  if (!isRecentlyActive(raft, node)) return { state: 'refused', why: `${node} does not answer` }
+  return beginIfAllowed(raft, change, () => beginTransfer(raft, node, request))
 }
 
-/** Done once it is committed. */
-function settledOr(raft: RaftState, why: string): ChangeAnswer {
+function doneIfCommitted(raft: RaftState, why: string): ChangeProgress {
   const { log, membership } = raft
   const isSettled = log.configurations.index <= log.commit && !membership.isJoint
   return isSettled ? { state: 'done', why: '' } : { state: 'waiting', why }
 }
 
-function whenFree(raft: RaftState, { term, index, request }: Ask, begin: () => void): ChangeAnswer {
-  const why = whyNoChange(raft)
+function beginIfAllowed(raft: RaftState, { term, index, request }: ChangeRequest, begin: () => void): ChangeProgress {
+  const why = changeBlocker(raft)
   if (why !== null) return { state: 'waiting', why }
   if (term !== raft.term || index !== raft.log.configurations.index) return { state: 'ask-again', why: 'others changed the members' }
-  raft.leadership?.begunChanges.keep(request, true)
+  raft.leadership?.begunChanges.getOrInsert(request, true)
   begin()
   return { state: 'waiting', why: 'it has begun' }
 }

@@ -1,22 +1,22 @@
 /**
- * Leader: changes of who belongs to the cluster (dissertation §4). One at a time, and none before an entry of the own term is committed: until
- * then a change that an earlier leader began may still be in force somewhere (the correction of 2015 to §4.1).
+ * The leader's side of membership changes (Raft dissertation §4). Changes run one at a time, and only after the leader has committed an
+ * entry of its term; until then an earlier leader's change may still be in effect somewhere (the 2015 correction to §4.1).
  */
 
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import { CatchUp } from './catch-up.ts'
-import { promoted, renewed, settled } from './member-changes.ts'
+import { LearnerCatchUp } from './catch-up.ts'
+import { leaveJoint, withPromoted, withReadmitted } from './member-changes.ts'
 import type { Membership } from './membership.ts'
-import { Progress } from './progress.ts'
+import { FollowerProgress } from './progress.ts'
 import { becomeFollower } from './roles.ts'
 import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
-import { handOver } from './transfer.ts'
+import { transferToBestVoter } from './transfer.ts'
 
-/** Null: a change may begin now. */
-export function whyNoChange(raft: RaftState): string | null {
+/** Returns the reason why no membership change may start now, or null if one may. */
+export function changeBlocker(raft: RaftState): string | null {
   const { log, leadership, bug } = raft
   const { index, newest } = log.configurations
   if (log.termAt(log.commit) !== raft.term && bug !== 'one-step-change') return `${raft.id} has just become leader`
@@ -25,88 +25,88 @@ export function whyNoChange(raft: RaftState): string | null {
   return null
 }
 
-/** From here on these belong to the cluster: it counts at once, committed or not. */
-export function install(raft: RaftState, next: Membership): void {
+/** Appends a configuration, which takes effect immediately, before it is committed. */
+export function appendConfiguration(raft: RaftState, next: Membership): void {
   const { leadership, log } = raft
   assert(leadership !== null, 'only a leader changes who belongs')
-  const membership = raft.bug === 'one-step-change' ? settled(next) : next
-  raft.appendOwn({ kind: 'members', membership })
+  const membership = raft.bug === 'one-step-change' ? leaveJoint(next) : next
+  raft.appendCommand({ kind: 'members', membership })
   reached(situations.configurationAppended)
-  if (!membership.isJoint) raft.emit('members-changed', { words: membership.words })
+  if (!membership.isJoint) raft.emit('members-changed', { words: membership.description })
   for (const id of leadership.progress.keys()) if (!membership.has(id)) leadership.progress.delete(id)
   for (const id of membership.others(raft.id)) {
     if (leadership.progress.has(id)) continue
-    const peer = new Progress(id, log.last + 1)
-    peer.askedSinceUs = raft.nowUs
+    const peer = new FollowerProgress(id, log.last + 1)
+    peer.trackedSinceUs = raft.nowUs
     leadership.progress.set(id, peer)
   }
 }
 
-/** At the end of each step: the next change that is due, if one may begin. */
-export function tendMembers(raft: RaftState): void {
+/** Called at the end of each step: completes a joint configuration, or starts the next automatic change. */
+export function advanceMembership(raft: RaftState): void {
   const { leadership, log } = raft
   const { index, newest: membership } = log.configurations
   if (leadership === null || log.termAt(log.commit) !== raft.term || index > log.commit) return
   if (membership.isJoint) {
-    install(raft, settled(membership))
+    appendConfiguration(raft, leaveJoint(membership))
     return
   }
   if (!membership.isVoter(raft.id)) {
-    leave(raft)
+    stepDownAfterRemoval(raft)
     return
   }
-  if (whyNoChange(raft) !== null) return
-  const next = withoutMemory(raft) ?? caughtUp(raft)
-  if (next !== null) install(raft, next)
+  if (changeBlocker(raft) !== null) return
+  const next = nextReadmission(raft) ?? nextPromotion(raft)
+  if (next !== null) appendConfiguration(raft, next)
 }
 
-/** It led without counting itself until its removal was committed (dissertation §4.2.2). */
-function leave(raft: RaftState): void {
+/** A removed leader keeps leading, without counting itself, until its removal is committed (Raft dissertation §4.2.2). */
+function stepDownAfterRemoval(raft: RaftState): void {
   reached(situations.leaderRemoved)
-  handOver(raft)
+  transferToBestVoter(raft)
   becomeFollower(raft, raft.term, null, 'it is no member any more')
 }
 
-/** One that lost its disk cannot know how it voted and what it acknowledged: it goes on as a new node. */
-function withoutMemory(raft: RaftState): Membership | null {
+/** Returns a configuration that readmits a wiped follower as a learner, since it has forgotten its votes and acknowledgements; or null. */
+function nextReadmission(raft: RaftState): Membership | null {
   for (const peer of raft.leadership?.progress.values() ?? []) {
-    // Once it is taken in anew it may still say so for a moment: it has not heard.
-    if (!peer.lost || !hears(raft, peer.id) || raft.membership.trusts(peer.id, peer.life)) continue
-    const next = renewed(raft.membership, peer.id, peer.life)
-    if (!canServe(raft, next)) continue
+    // A readmitted follower keeps reporting a lost disk until it receives the new configuration.
+    if (!peer.lost || !isRecentlyActive(raft, peer.id) || raft.membership.trusts(peer.id, peer.incarnation)) continue
+    const next = withReadmitted(raft.membership, peer.id, peer.incarnation)
+    if (!hasActiveQuorum(raft, next)) continue
     reached(situations.wipedNodeRenewed)
     return next
   }
   return null
 }
 
-function caughtUp(raft: RaftState): Membership | null {
+function nextPromotion(raft: RaftState): Membership | null {
   const { leadership, membership, log, nowUs, options } = raft
   if (leadership === null) return null
-  const { rising } = membership
-  for (const id of leadership.catchUps.keys()) if (!rising.includes(id)) leadership.catchUps.delete(id)
-  for (const id of rising) {
+  const { promotable } = membership
+  for (const id of leadership.catchUps.keys()) if (!promotable.includes(id)) leadership.catchUps.delete(id)
+  for (const id of promotable) {
     const peer = leadership.progress.get(id)
     if (peer === undefined || peer.lost) continue
-    const round = leadership.catchUps.get(id) ?? new CatchUp(log.last, nowUs)
-    leadership.catchUps.set(id, round)
-    if (!round.look(peer, log.last, nowUs, options.electionMinUs)) continue
+    const catchUp = leadership.catchUps.get(id) ?? new LearnerCatchUp(log.last, nowUs)
+    leadership.catchUps.set(id, catchUp)
+    if (!catchUp.advance(peer, log.last, nowUs, options.electionMinUs)) continue
     reached(situations.learnerPromoted)
-    return promoted(membership, id)
+    return withPromoted(membership, id)
   }
   return null
 }
 
-/** Leader: it answered within the longest election timeout, or has not had the time. */
-export function hears(raft: RaftState, id: EndpointId): boolean {
+/** Whether the node replied to this leader within the maximum election timeout, or has not yet had that long to reply. */
+export function isRecentlyActive(raft: RaftState, id: EndpointId): boolean {
   if (id === raft.id) return true
   const { leadership, nowUs, options } = raft
   const peer = leadership?.progress.get(id)
   if (leadership === null || peer === undefined) return false
-  return nowUs - Math.max(peer.lastAckUs, peer.askedSinceUs, leadership.listeningSinceUs) < options.electionMaxUs
+  return nowUs - Math.max(peer.lastAckUs, peer.trackedSinceUs, leadership.listeningSinceUs) < options.electionMaxUs
 }
 
-/** Whether a majority of them answers. A change that leaves none would count at once, and could never be committed nor taken back. */
-export function canServe(raft: RaftState, membership: Membership): boolean {
-  return membership.hasQuorum((id) => hears(raft, id) && raft.leadership?.progress.get(id)?.lost !== true)
+/** Whether a quorum of this configuration is active. Without one, a change would take effect but could never be committed or undone. */
+export function hasActiveQuorum(raft: RaftState, membership: Membership): boolean {
+  return membership.hasQuorum((id) => isRecentlyActive(raft, id) && raft.leadership?.progress.get(id)?.lost !== true)
 }

@@ -1,65 +1,68 @@
 /**
- * Who belongs to the cluster, and what a majority of it is. A value: it travels in the log and in snapshots, and the newest one that a node
- * has there is in force from the moment it is appended (dissertation §4.1).
+ * An immutable cluster configuration and its quorum rules. Configurations are stored in the log and in snapshots, and a node uses its
+ * newest one from the moment it is appended (Raft dissertation §4.1).
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import { quorumOf, reachedBy } from './quorum.ts'
+import { highestReachedBy, quorumSize } from './quorum.ts'
 
-export interface MembershipParts {
+export interface MembershipFields {
   readonly voters: readonly EndpointId[]
-  /** The voters before, while a change of voters is under way: until it is over a majority of them is needed too (§6, joint consensus). */
+  /** The old voters during joint consensus, when a majority of them is required too (Raft paper §6). */
   readonly outgoing?: readonly EndpointId[]
-  /** They get the log, and never count. */
+  /** Members that receive the log but do not count towards a quorum. */
   readonly learners?: readonly EndpointId[]
-  /** Learners that stay what they are, until somebody promotes them. */
+  /** Learners that are promoted only on request. */
   readonly standbys?: readonly EndpointId[]
-  /** The life from which on the word of a node counts, where that is not its first: what lost its disk is another node from then on. */
+  /** The incarnation from which each readmitted node is trusted. A node that lost its disk counts as a new node. */
   readonly since?: Readonly<Record<EndpointId, number>>
 }
 
-export class Membership implements Required<MembershipParts> {
+export class Membership implements Required<MembershipFields> {
   readonly voters: readonly EndpointId[]
   readonly outgoing: readonly EndpointId[]
   readonly learners: readonly EndpointId[]
   readonly standbys: readonly EndpointId[]
   readonly since: Readonly<Record<EndpointId, number>>
-  /** Everybody who gets the log. */
+  /** All members: voters, outgoing voters and learners. */
   readonly ids: readonly EndpointId[]
-  /** Sets of voters of which each needs a majority of its own: one, or two while a change of voters is under way. */
-  readonly halves: readonly { readonly voters: readonly EndpointId[]; readonly quorum: number }[]
+  /** The voter sets that each need their own majority: one, or two during joint consensus. */
+  readonly voterSets: readonly { readonly voters: readonly EndpointId[]; readonly quorum: number }[]
 
-  constructor({ voters, outgoing = [], learners = [], standbys = [], since = {} }: MembershipParts) {
+  constructor({ voters, outgoing = [], learners = [], standbys = [], since = {} }: MembershipFields) {
     this.voters = voters
     this.outgoing = outgoing
     this.learners = learners
     this.standbys = standbys
     this.since = since
     this.ids = [...new Set([...voters, ...outgoing, ...learners])]
-    this.halves = (outgoing.length > 0 ? [voters, outgoing] : [voters]).map((half) => ({ voters: half, quorum: quorumOf(half.length) }))
+    this.voterSets = (outgoing.length > 0 ? [voters, outgoing] : [voters]).map((voterSet) => ({
+      voters: voterSet,
+      quorum: quorumSize(voterSet.length),
+    }))
   }
 
-  /** What `data` gave, read back; null for anything else. */
-  static read(data: unknown): Membership | null {
+  /** The inverse of `serialized`. Returns null for malformed data. */
+  static deserialize(data: unknown): Membership | null {
     if (!Array.isArray(data)) return null
     const [voters, outgoing, learners, standbys, since] = data
-    if (![voters, outgoing, learners, standbys].every(areNodes) || !areLives(since)) return null
+    if (![voters, outgoing, learners, standbys].every(areNodes) || !areIncarnations(since)) return null
     return new Membership({ voters, outgoing, learners, standbys, since: Object.fromEntries(since) })
   }
 
-  /** Plain data that the codec can carry. */
-  get data(): readonly unknown[] {
+  /** The configuration as plain data that the codec can encode. */
+  get serialized(): readonly unknown[] {
     return [this.voters, this.outgoing, this.learners, this.standbys, Object.entries(this.since)]
   }
 
-  /** `n1 n2 n3 n4, learner n5, and until now n1 n2 n3` */
-  get words(): string {
+  /** Text such as `n1 n2 n3 n4, learner n5, and until now n1 n2 n3`. */
+  get description(): string {
     const learners = this.learners.length === 0 ? [] : [`learner${this.learners.length === 1 ? '' : 's'} ${this.learners.join(' ')}`]
     const outgoing = this.isJoint ? [`and until now ${this.outgoing.join(' ')}`] : []
     return [this.voters.join(' '), ...learners, ...outgoing].join(', ')
   }
 
-  /** A change of voters is under way. */
+  /** Whether this is a joint configuration, in the middle of a voter change. */
   get isJoint(): boolean {
     return this.outgoing.length > 0
   }
@@ -72,30 +75,30 @@ export class Membership implements Required<MembershipParts> {
     return this.voters.includes(id) || this.outgoing.includes(id)
   }
 
-  /** Whether the word of its life counts. One that is being taken in anew is asked no more as the voter that it was. */
-  trusts(id: EndpointId, life: number): boolean {
+  /** Whether a node that lost its disk in this incarnation has been readmitted. False while it is still among the outgoing voters. */
+  trusts(id: EndpointId, incarnation: number): boolean {
     const isBeingRenewed = this.outgoing.includes(id) && this.learners.includes(id)
-    return !isBeingRenewed && (this.since[id] ?? 0) >= life
+    return !isBeingRenewed && (this.since[id] ?? 0) >= incarnation
   }
 
   /** Learners that are to be promoted once they have caught up. */
-  get rising(): readonly EndpointId[] {
+  get promotable(): readonly EndpointId[] {
     return this.learners.filter((id) => !this.standbys.includes(id))
   }
 
-  /** Everybody but this one. */
+  /** Returns all members except `id`. */
   others(id: EndpointId): readonly EndpointId[] {
     return this.ids.filter((other) => other !== id)
   }
 
-  /** Whether those for whom it is true are a majority. */
-  hasQuorum(holds: (id: EndpointId) => boolean): boolean {
-    return this.halves.every(({ voters, quorum }) => voters.filter(holds).length >= quorum)
+  /** Whether the voters that satisfy the predicate form a quorum. */
+  hasQuorum(predicate: (id: EndpointId) => boolean): boolean {
+    return this.voterSets.every(({ voters, quorum }) => voters.filter(predicate).length >= quorum)
   }
 
-  /** The largest value that a majority has reached. */
-  reached(told: (id: EndpointId) => number): number {
-    return Math.min(...this.halves.map(({ voters, quorum }) => reachedBy(voters.map(told), quorum)))
+  /** Returns the largest value that a quorum has reached. */
+  quorumValue(valueFor: (id: EndpointId) => number): number {
+    return Math.min(...this.voterSets.map(({ voters, quorum }) => highestReachedBy(voters.map(valueFor), quorum)))
   }
 }
 
@@ -103,6 +106,6 @@ function areNodes(value: unknown): value is readonly EndpointId[] {
   return Array.isArray(value) && value.every((id) => typeof id === 'string' && isNode(id))
 }
 
-function areLives(value: unknown): value is readonly (readonly [EndpointId, number])[] {
+function areIncarnations(value: unknown): value is readonly (readonly [EndpointId, number])[] {
   return Array.isArray(value) && value.every((pair) => Array.isArray(pair) && areNodes([pair[0]]) && Number.isSafeInteger(pair[1]))
 }

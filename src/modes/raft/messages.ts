@@ -1,18 +1,31 @@
 /**
- * Everything nodes and clients say to each other. One-way datagrams that repeat what they answer: any may be lost, delayed,
- * doubled or reordered, and none is paired with another.
+ * Raft's messages and their schemas. Each is a one-way datagram that may be lost, delayed, duplicated or reordered, so replies repeat what
+ * they respond to.
  */
-import { CLIENT_SHAPES, type ClientMessage, type NodeReply } from '../led/messages.ts'
-import { bytes, flag, isCount, listOf, maybe, messageParser, name, oneOf, optional, type Shape } from '../led/shapes.ts'
-import { type About, readAbout } from './snapshot.ts'
+import { CLIENT_MESSAGE_SCHEMAS, type ClientMessage, type NodeReply } from '../led/messages.ts'
+import {
+  booleanField,
+  bytesField,
+  isCount,
+  listOf,
+  type MessageSchema,
+  messageParser,
+  nameField,
+  nullable,
+  oneOf,
+  optional,
+} from '../led/shapes.ts'
+import { parseSnapshotMetadata, type SnapshotMetadata } from './snapshot.ts'
 
-/** `lost`: the sender is a voter whose disk was lost, which counts for nothing. `life`: which of its lives speaks. */
-export type PeerMessage =
-  /** `term` is the one it would campaign in; nobody's state changes (dissertation §9.6). */
+/**
+ * Messages between nodes. In replies, `life` is the sender's incarnation, and `lost` means that it lost its disk and must not be counted.
+ */
+export type RaftPeerMessage =
+  /** PreVote (Raft dissertation §9.6). `term` is the term that the sender would campaign in; no node changes state. */
   | { readonly type: 'pre-vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number }
-  /** Granted: the asked term. Refused: the refuser's own term, so that a candidate that is behind can catch up. */
+  /** `term` is the requested term if granted, and otherwise the voter's own, so that a candidate with a stale term can catch up. */
   | { readonly type: 'pre-vote-reply'; readonly term: number; readonly granted: boolean }
-  /** `handed`: the leader itself asked for this election, so nobody need wait until it is silent (dissertation §4.2.3). */
+  /** RequestVote. `handed` marks a leadership transfer, for which voters ignore the current leader's lease (Raft dissertation §4.2.3). */
   | { readonly type: 'vote'; readonly term: number; readonly lastIndex: number; readonly lastTerm: number; readonly handed?: boolean }
   | { readonly type: 'vote-reply'; readonly term: number; readonly granted: boolean }
   | {
@@ -21,10 +34,10 @@ export type PeerMessage =
       readonly prevIndex: number
       readonly prevTerm: number
       readonly commit: number
-      /** The bytes of the log records, as stored. */
+      /** The encoded entries, exactly as stored in the WAL. */
       readonly entries: readonly Uint8Array[]
     }
-  /** ok: the log matches up to `index`. Not ok: it does not match at `index`; it may at `hintIndex`, whose term is `hintTerm`. */
+  /** If `ok`, the log matches up to `index`. Otherwise it differs at `index`, and may match at `hintIndex`, whose term is `hintTerm`. */
   | {
       readonly type: 'append-reply'
       readonly term: number
@@ -35,13 +48,13 @@ export type PeerMessage =
       readonly life: number
       readonly lost: boolean
     }
-  /** `round` is the leader's own number, 0 when no answer is wanted (the commit index moved). */
+  /** `round` is the leader's heartbeat counter, or 0 for a commit index update that needs no reply. */
   | {
       readonly type: 'heartbeat'
       readonly term: number
       readonly commit: number
       readonly round: number
-      /** The leader wants a lease: nobody else is to be elected for so many microseconds. */
+      /** Requests a lease promise: the follower should not vote for this many microseconds. */
       readonly promiseUs?: number
     }
   | {
@@ -50,12 +63,18 @@ export type PeerMessage =
       readonly round: number
       readonly life: number
       readonly lost: boolean
-      /** It will elect nobody else for so long. */
+      /** The follower promises not to vote for this many microseconds. */
       readonly promiseUs?: number
     }
-  /** One chunk of a snapshot, in the place of entries that are gone; `number` counts from 0. */
-  | { readonly type: 'snapshot'; readonly term: number; readonly about: About; readonly number: number; readonly bytes: Uint8Array }
-  /** Of the snapshot up to `index`, chunk `next` is wanted next; `missing`: a later one came. */
+  /** InstallSnapshot: one chunk of a snapshot, numbered from 0. */
+  | {
+      readonly type: 'snapshot'
+      readonly term: number
+      readonly about: SnapshotMetadata
+      readonly number: number
+      readonly bytes: Uint8Array
+    }
+  /** Requests chunk `next` of the snapshot up to `index`. `missing` means that a later chunk arrived out of order. */
   | {
       readonly type: 'snapshot-reply'
       readonly term: number
@@ -65,47 +84,46 @@ export type PeerMessage =
       readonly life: number
       readonly lost: boolean
     }
-  /** A follower asks for a read index; `id` is unique across its lives. */
+  /** A follower's ReadIndex request. `id` is unique across the follower's incarnations. */
   | { readonly type: 'read-index'; readonly id: string }
-  /** null: whoever was asked cannot say. */
+  /** `index` is null if the receiver of the request cannot provide a read index. */
   | { readonly type: 'read-index-reply'; readonly id: string; readonly index: number | null }
-  /** The leader hands over: campaign at once. `index`: the receiver holds the log up to there. */
+  /** Leadership transfer: the receiver should campaign at once, provided that it has the log up to `index`. */
   | { readonly type: 'timeout-now'; readonly term: number; readonly index: number; readonly indexTerm: number }
 
-export const CHANGES = ['join', 'promote', 'leave', 'remove', 'transfer'] as const
-export type Change = (typeof CHANGES)[number]
+export const MEMBERSHIP_OPERATIONS = ['join', 'promote', 'leave', 'remove', 'transfer'] as const
+export type MembershipOperation = (typeof MEMBERSHIP_OPERATIONS)[number]
 
-/** What people ask of the membership. */
-export type ChangeQuestion = Extract<ClientMessage, { type: 'change' }> & { readonly f: Change }
+export type MembershipRequest = Extract<ClientMessage, { type: 'change' }> & { readonly f: MembershipOperation }
 
-export type RaftMessage = PeerMessage | Exclude<ClientMessage, { type: 'change' }> | ChangeQuestion | NodeReply
+export type RaftMessage = RaftPeerMessage | Exclude<ClientMessage, { type: 'change' }> | MembershipRequest | NodeReply
 
-const MOST_ENTRIES = 65_536
+const MAX_ENTRIES = 65_536
 
-const SHAPES: Readonly<Record<RaftMessage['type'], Shape>> = {
+const SCHEMAS: Readonly<Record<RaftMessage['type'], MessageSchema>> = {
   'pre-vote': { term: isCount, lastIndex: isCount, lastTerm: isCount },
-  'pre-vote-reply': { term: isCount, granted: flag },
-  vote: { term: isCount, lastIndex: isCount, lastTerm: isCount, handed: optional(flag) },
-  'vote-reply': { term: isCount, granted: flag },
-  append: { term: isCount, prevIndex: isCount, prevTerm: isCount, commit: isCount, entries: listOf(bytes, MOST_ENTRIES) },
+  'pre-vote-reply': { term: isCount, granted: booleanField },
+  vote: { term: isCount, lastIndex: isCount, lastTerm: isCount, handed: optional(booleanField) },
+  'vote-reply': { term: isCount, granted: booleanField },
+  append: { term: isCount, prevIndex: isCount, prevTerm: isCount, commit: isCount, entries: listOf(bytesField, MAX_ENTRIES) },
   'append-reply': {
     term: isCount,
-    ok: flag,
+    ok: booleanField,
     index: isCount,
     hintIndex: isCount,
     hintTerm: isCount,
     life: isCount,
-    lost: flag,
+    lost: booleanField,
   },
   heartbeat: { term: isCount, commit: isCount, round: isCount, promiseUs: optional(isCount) },
-  'heartbeat-reply': { term: isCount, round: isCount, life: isCount, lost: flag, promiseUs: optional(isCount) },
-  snapshot: { term: isCount, about: (value) => readAbout(value) !== null, number: isCount, bytes },
-  'snapshot-reply': { term: isCount, index: isCount, next: isCount, missing: flag, life: isCount, lost: flag },
-  'read-index': { id: name },
-  'read-index-reply': { id: name, index: maybe(isCount) },
+  'heartbeat-reply': { term: isCount, round: isCount, life: isCount, lost: booleanField, promiseUs: optional(isCount) },
+  snapshot: { term: isCount, about: (value) => parseSnapshotMetadata(value) !== null, number: isCount, bytes: bytesField },
+  'snapshot-reply': { term: isCount, index: isCount, next: isCount, missing: booleanField, life: isCount, lost: booleanField },
+  'read-index': { id: nameField },
+  'read-index-reply': { id: nameField, index: nullable(isCount) },
   'timeout-now': { term: isCount, index: isCount, indexTerm: isCount },
-  ...CLIENT_SHAPES,
-  change: { ...CLIENT_SHAPES.change, f: oneOf(CHANGES) },
+  ...CLIENT_MESSAGE_SCHEMAS,
+  change: { ...CLIENT_MESSAGE_SCHEMAS.change, f: oneOf(MEMBERSHIP_OPERATIONS) },
 }
 
-export const parseMessage = messageParser<RaftMessage>(SHAPES)
+export const parseRaftMessage = messageParser<RaftMessage>(SCHEMAS)

@@ -1,7 +1,6 @@
 /**
- * The `no-agreement` variant: replicas that only tell each other. Every node answers reads and writes at once from its own copy
- * and passes writes on; the others apply them in the order of arrival, which is nobody's order. Elections go on beside it and
- * decide nothing. Nothing is stored: a restart forgets.
+ * The known-bad variant `no-agreement`: replication without consensus. Every node serves reads and writes from its local store and forwards
+ * writes, which peers apply in arrival order. Elections still run but have no effect, and nothing is persisted.
  */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { ClientMessage } from '../led/messages.ts'
@@ -10,14 +9,14 @@ import { isOperand } from '../led/stores/operations.ts'
 import type { RaftMessage } from './messages.ts'
 import type { RaftState } from './state.ts'
 
-/** False for what nodes say to each other about elections: that is none of this variant's business. */
-export function answeredAlone(raft: RaftState, from: EndpointId, message: RaftMessage): boolean {
+/** Returns false for messages that this variant does not intercept, such as those of elections. */
+export function handleWithoutConsensus(raft: RaftState, from: EndpointId, message: RaftMessage): boolean {
   switch (message.type) {
     case 'open':
-      answer(raft, from, message, { status: 'ok', value: null, session: 1 })
+      reply(raft, from, message, { status: 'ok', value: null, session: 1 })
       return true
     case 'read':
-      answer(raft, from, message, { status: 'ok', value: raft.store.read(message.key), session: 0 })
+      reply(raft, from, message, { status: 'ok', value: raft.store.read(message.key), session: 0 })
       return true
     case 'write':
       write(raft, from, message)
@@ -34,11 +33,11 @@ function write(raft: RaftState, from: EndpointId, message: Extract<ClientMessage
   }
   const result = raft.store.run({ ...message, client: from, atMs: raft.clock.read(raft.nowUs) })
   if (raft.membership.has(from)) return
-  answer(raft, from, message, result)
+  reply(raft, from, message, result)
   for (const peer of raft.membership.others(raft.id)) raft.send(peer, message)
 }
 
-/** Names no leader, so that a client goes on asking whomever it likes. */
-function answer(raft: RaftState, client: EndpointId, { request, attempt }: ClientMessage, result: StoreResult): void {
-  raft.send(client, { type: 'reply', request, heard: attempt, ...result, term: raft.term, leader: null, life: raft.life })
+/** The reply names no leader, so that the client keeps using any node. */
+function reply(raft: RaftState, client: EndpointId, { request, attempt }: ClientMessage, result: StoreResult): void {
+  raft.send(client, { type: 'reply', request, heard: attempt, ...result, term: raft.term, leader: null, life: raft.incarnation })
 }

@@ -1,45 +1,45 @@
 /**
- * What a leader knows of one follower (paper §5.3, nextIndex and matchIndex), and how much it may send it.
+ * The leader's view of one follower: nextIndex and matchIndex (Raft paper §5.3), and flow control.
  *
- * `probe`: where the logs meet is unknown, so one append a heartbeat. `replicate`: they meet, so appends stream, bounded in
- * messages and in bytes.
+ * In state `probe` the point where the logs match is unknown, so one append is sent per heartbeat. In state `replicate` appends are
+ * pipelined, limited in number and bytes.
  */
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Sending } from './snapshot-sending.ts'
+import type { OutgoingSnapshot } from './snapshot-sending.ts'
 
 interface InFlight {
   readonly last: number
   readonly bytes: number
 }
 
-export class Progress {
+export class FollowerProgress {
   readonly id: EndpointId
   state: 'probe' | 'replicate' = 'probe'
   match = 0
   next: number
-  /** A probe is out; the next heartbeat answer or append answer frees it. */
+  /** Whether a probe is in flight. The next heartbeat reply or append reply clears this. */
   paused = false
-  /** A heartbeat was answered while entries are missing: send an append, empty if the window is full, to find out. */
-  nudged = false
+  /** Set when a lagging follower answers a heartbeat: send an append, empty if the window is full, to detect lost messages. */
+  forceAppend = false
   lastAckUs = Number.NEGATIVE_INFINITY
-  /** It has been asked since then; of one that just came silence says nothing. */
-  askedSinceUs = Number.NEGATIVE_INFINITY
-  /** Its disk was lost: it gets the log, but it never counts. */
+  /** When the leader added this follower. Silence before then does not count against it. */
+  trackedSinceUs = Number.NEGATIVE_INFINITY
+  /** Whether the follower lost its disk. It then receives the log but does not count towards a quorum. */
   lost = false
-  /** The incarnation that had this leader's configuration and was trusted by it. A `lost` in that one's answers is a delayed message. */
-  trustedLife = 0
-  /** The newest round it has echoed (reads; never a client's number). */
+  /** The incarnation known to be trusted by this leader's configuration. A `lost` flag from that incarnation is a delayed message. */
+  trustedIncarnation = 0
+  /** The newest heartbeat round that the follower acknowledged. Used to confirm reads. */
   round = 0
-  /** The newest round that it answered with a promise to elect nobody else. */
-  promised = 0
-  /** The commit index it was last told. */
-  toldCommit = 0
-  /** The life of the follower that answered last, and the one that last proved `match`. */
-  life = 0
-  matchLife = 0
-  /** The snapshot that it gets, since the next entry it needs is gone. No append leaves meanwhile. */
-  sending: Sending | null = null
+  /** The newest heartbeat round that the follower answered with a lease promise. */
+  promisedRound = 0
+  /** The commit index last sent to the follower. */
+  sentCommit = 0
+  /** The follower's latest known incarnation, and the incarnation that last acknowledged `match`. */
+  incarnation = 0
+  matchIncarnation = 0
+  /** The snapshot being sent because the follower's next entry was compacted. No appends are sent meanwhile. */
+  snapshotTransfer: OutgoingSnapshot | null = null
   private readonly window: InFlight[] = []
   private windowBytes = 0
 
@@ -56,80 +56,77 @@ export class Progress {
     return this.windowBytes
   }
 
-  mayAppend(messages: number, bytes: number): boolean {
+  canAppend(messages: number, bytes: number): boolean {
     if (this.state === 'probe') return !this.paused
     return this.window.length < messages && this.windowBytes < bytes
   }
 
-  /** An append up to `last` left. */
-  sent(last: number, bytes: number, cap: number): void {
+  /** Records that an append with entries up to `last` was sent. */
+  recordSent(last: number, bytes: number, maxInflight: number): void {
     if (this.state === 'probe') {
       this.paused = true
       return
     }
-    assert(this.window.length < cap, `in-flight window of ${this.id} over its cap ${cap}`)
+    assert(this.window.length < maxInflight, `in-flight window of ${this.id} over its cap ${maxInflight}`)
     this.window.push({ last, bytes })
     this.windowBytes += bytes
     this.next = last + 1
   }
 
-  /** The follower proved that its log matches up to `index`. A late or repeated proof changes nothing. */
-  acknowledged(index: number, life: number): boolean {
-    const news = index > this.match
-    if (news) {
+  /** Records that the follower's log matches up to `index`. Returns false for a stale or duplicate acknowledgement. */
+  handleAck(index: number, incarnation: number): boolean {
+    const advanced = index > this.match
+    if (advanced) {
       this.match = index
       this.next = Math.max(this.next, index + 1)
     }
-    if (index === this.match) this.matchLife = life
+    if (index === this.match) this.matchIncarnation = incarnation
     while (this.window[0] !== undefined && this.window[0].last <= index) this.windowBytes -= this.window.shift()?.bytes ?? 0
     if (this.state === 'probe' && index === this.match) {
       this.state = 'replicate'
       this.paused = false
       this.next = this.match + 1
     }
-    this.check()
-    return news
+    this.assertValid()
+    return advanced
   }
 
-  /**
-   * The follower does not have `prev` as we do. False if that is old news: progress has moved on, or this answers no probe that
-   * is out now.
-   */
-  rejected(prev: number, nextTry: number): boolean {
+  /** Handles a rejected append whose previous index was `prev`. Returns false if the rejection is stale. */
+  handleRejection(prev: number, nextTry: number): boolean {
     if (prev <= this.match) return false
     if (this.state === 'replicate') {
-      this.probeFrom(this.match + 1)
+      this.becomeProbe(this.match + 1)
       return true
     }
     if (prev !== this.next - 1) return false
-    this.probeFrom(Math.max(Math.min(prev, nextTry), this.match + 1))
+    this.becomeProbe(Math.max(Math.min(prev, nextTry), this.match + 1))
     return true
   }
 
-  /** A new life of the follower holds less than it once proved: its disk was not synced, or it was wiped. Start over. */
-  regressed(): void {
+  /** Restarts probing from index 1: the follower has less than it acknowledged, because its disk was wiped or not synced. */
+  resetAfterLogLoss(): void {
     this.match = 0
-    this.toldCommit = 0
-    this.probeFrom(1)
+    this.sentCommit = 0
+    this.becomeProbe(1)
   }
 
-  /** Nothing sent to the follower's former life will be answered. */
-  reborn(): void {
-    this.promised = 0
-    this.sending = null
-    this.probeFrom(this.match + 1)
+  /** Forgets the messages in flight to the follower's previous incarnation, which will never be answered. */
+  resetAfterRestart(): void {
+    this.promisedRound = 0
+    this.snapshotTransfer = null
+    this.becomeProbe(this.match + 1)
   }
 
-  private probeFrom(next: number): void {
+  private becomeProbe(next: number): void {
     this.state = 'probe'
     this.paused = false
     this.next = next
     this.window.length = 0
     this.windowBytes = 0
-    this.check()
+    this.assertValid()
   }
 
-  private check(): void {
+  private assertValid(): void {
     assert(this.match < this.next, `match ${this.match} of ${this.id} has reached next ${this.next}`)
   }
 }

@@ -1,23 +1,23 @@
-/** Raft mode: one leader, a replicated log, a linearizable store. */
+/** The `Mode` definition of Raft: one leader, a replicated log and a linearizable store. */
 
-import { dataCommands, dataOptions } from '../led/stores/commands.ts'
+import { fenceOptions, lockQueueCommands } from '../led/stores/commands.ts'
 import { operationsOf } from '../led/stores/operations.ts'
 import type { Mode } from '../mode.ts'
 import { bugs } from './bugs.ts'
 import { RaftClient } from './client.ts'
-import { refuse } from './contradictions.ts'
-import { face } from './face.ts'
+import { findSettingsConflict } from './contradictions.ts'
+import { raftStatusRow } from './face.ts'
 import { glossary } from './glossary.ts'
-import { CHANGES } from './messages.ts'
-import { newestKeys } from './newest-keys.ts'
+import { MEMBERSHIP_OPERATIONS } from './messages.ts'
+import { recentlyWrittenKeys } from './newest-keys.ts'
 import { RaftNode } from './node.ts'
-import { predict } from './predict.ts'
-import { quorumOf } from './quorum.ts'
-import { presets, readOptions, settings } from './settings.ts'
+import { predictRaftHealth } from './predict.ts'
+import { quorumSize } from './quorum.ts'
+import { parseRaftOptions, presets, settings } from './settings.ts'
 import { situations } from './situations.ts'
-import { keySubjects } from './store-subjects.ts'
-import { counters, describe, membershipOf, readStatus, subjects, summarize } from './view.ts'
-import { RaftWatch } from './watch.ts'
+import { lockQueueSubjects } from './store-subjects.ts'
+import { asRaftStatus, clusterMembershipOf, describeRaftEvent, raftCounters, raftSubjects, summarizeRaft } from './view.ts'
+import { RaftLiveInvariants } from './watch.ts'
 
 export const raft: Mode = {
   name: 'raft',
@@ -28,36 +28,36 @@ export const raft: Mode = {
     tries: ['put city Oslo', 'kill leader', 'get city'],
     keeps: { word: 'log', means: 'the logs side by side, aligned by index' },
   },
-  led: { lead: 'leader', follow: 'follower', followAll: 'followers', term: 'term', event: 'became-leader' },
+  leaderLabels: { lead: 'leader', follow: 'follower', followAll: 'followers', term: 'term', event: 'became-leader' },
   glossary,
   situations: Object.values(situations),
   bugs,
-  operations: ['get', ...operationsOf('keys'), ...operationsOf('locks'), ...operationsOf('queues'), ...CHANGES],
-  dataCommands,
-  dataOptions,
-  remembers: (status) => readStatus(status)?.lostDisk === false,
-  logsMembers: true,
+  operations: ['get', ...operationsOf('keys'), ...operationsOf('locks'), ...operationsOf('queues'), ...MEMBERSHIP_OPERATIONS],
+  dataCommands: lockQueueCommands,
+  dataOptions: fenceOptions,
+  hasRecoveredFromDiskLoss: (status) => asRaftStatus(status)?.lostDisk === false,
+  membershipInLog: true,
   membership: (nodes) => {
-    const known = membershipOf(nodes)
-    return known === null ? null : { members: known.ids, voters: known.voters }
+    const membership = clusterMembershipOf(nodes)
+    return membership === null ? null : { members: membership.ids, voters: membership.voters }
   },
   createNode: (options) => new RaftNode(options),
   createClient: (options) => new RaftClient(options),
-  refuse,
-  predict,
-  // One election may be waited for, and a few may be split.
-  settlesMs: (given) => (10 * readOptions(given).electionMaxUs) / 1_000,
-  // The last heartbeat may be as old as the pause between two.
-  silenceMs: (given) => (readOptions(given).electionMinUs - readOptions(given).heartbeatUs) / 1_000,
-  subjects,
-  keySubjects,
-  summarize,
-  face,
-  watch: () => new RaftWatch(),
-  readsFrom: () => 'lead',
-  counters,
-  newestKeys,
-  tolerates: (nodes) => nodes - quorumOf(nodes),
-  describe,
-  checks: ['nothing-lost', 'linearizable', 'locks', 'queue'],
+  validateSettings: findSettingsConflict,
+  predictHealth: predictRaftHealth,
+  // Allows for one election timeout and several split votes.
+  settleTimeMs: (given) => (10 * parseRaftOptions(given).electionMaxUs) / 1_000,
+  // The last heartbeat may already be one heartbeat interval old.
+  failureTimeoutMs: (given) => (parseRaftOptions(given).electionMinUs - parseRaftOptions(given).heartbeatUs) / 1_000,
+  subjects: raftSubjects,
+  keySubjects: lockQueueSubjects,
+  summarize: summarizeRaft,
+  statusRow: raftStatusRow,
+  createInvariantWatch: () => new RaftLiveInvariants(),
+  readSource: () => 'lead',
+  counters: raftCounters,
+  recentKeys: recentlyWrittenKeys,
+  faultTolerance: (nodes) => nodes - quorumSize(nodes),
+  describeEvent: describeRaftEvent,
+  finalChecks: ['nothing-lost', 'linearizable', 'locks', 'queue'],
 }

@@ -1,7 +1,7 @@
-/** Reads under way, at the leader and at a follower (dissertation §6.4). Both queues are bounded. */
+/** Bounded queues of pending ReadIndex reads, at the leader and at a follower (Raft dissertation §6.4). */
 import type { EndpointId } from '../../machine/contract.ts'
 
-export const MOST_READS = 4_096
+export const MAX_PENDING_READS = 4_096
 
 export interface ClientRead {
   readonly client: EndpointId
@@ -10,60 +10,59 @@ export interface ClientRead {
   readonly key: string
 }
 
-/** A read that a leader was asked for: a client's, or the read index a follower needs for its own clients. */
-export type AskedRead =
+/** A read pending at the leader: a client's read, or a follower's ReadIndex request. */
+export type PendingRead =
   | { readonly kind: 'client'; readonly read: ClientRead }
   | { readonly kind: 'peer'; readonly peer: EndpointId; readonly id: string }
 
-interface Batch {
-  /** Confirmed when a quorum has echoed this round or a later one. */
+interface ReadBatch {
+  /** The batch is confirmed when a quorum has acknowledged this heartbeat round or a later one. */
   readonly round: number
   /** The commit index when the round began. */
   readonly index: number
-  readonly reads: readonly AskedRead[]
+  readonly reads: readonly PendingRead[]
 }
 
-export class LeaderReads {
-  /** No round covers these yet. */
-  private waiting: AskedRead[] = []
-  private readonly batches: Batch[] = []
+export class LeaderReadQueue {
+  /** Reads not yet assigned to a heartbeat round. */
+  private waiting: PendingRead[] = []
+  private readonly batches: ReadBatch[] = []
   private count = 0
 
   get hasWaiting(): boolean {
     return this.waiting.length > 0
   }
 
-  /** A round that reads wait for is out. */
-  get roundOut(): boolean {
+  get hasRoundInFlight(): boolean {
     return this.batches.length > 0
   }
 
-  /** False if the queue is full. */
-  add(read: AskedRead): boolean {
-    if (this.count >= MOST_READS) return false
+  /** Returns false if the queue is full. */
+  add(read: PendingRead): boolean {
+    if (this.count >= MAX_PENDING_READS) return false
     this.waiting.push(read)
     this.count++
     return true
   }
 
-  /** The round that starts now covers every read that has arrived. */
-  cover(round: number, index: number): void {
+  /** Assigns all waiting reads to the heartbeat round that starts now. */
+  assignToRound(round: number, index: number): void {
     if (this.waiting.length === 0) return
     this.batches.push({ round, index, reads: this.waiting })
     this.waiting = []
   }
 
-  /** Those that wait for a round: they need none. */
-  takeWaiting(): readonly AskedRead[] {
+  /** Removes and returns the reads that have no round yet, to be served under the lease. */
+  takeWaiting(): readonly PendingRead[] {
     const reads = this.waiting
     this.waiting = []
     this.count -= reads.length
     return reads
   }
 
-  /** Batches whose round a quorum has echoed. */
-  confirm(round: number): readonly Batch[] {
-    const done: Batch[] = []
+  /** Removes and returns the batches up to this round, which a quorum has acknowledged. */
+  confirm(round: number): readonly ReadBatch[] {
+    const done: ReadBatch[] = []
     while (this.batches[0] !== undefined && this.batches[0].round <= round) {
       const batch = this.batches.shift()
       if (batch === undefined) break
@@ -73,8 +72,8 @@ export class LeaderReads {
     return done
   }
 
-  /** Everything unanswered, when the lead is lost. */
-  drain(): readonly AskedRead[] {
+  /** Removes and returns all pending reads, when the leader steps down. */
+  drain(): readonly PendingRead[] {
     const all = [...this.batches.flatMap((batch) => batch.reads), ...this.waiting]
     this.batches.length = 0
     this.waiting = []
@@ -83,54 +82,54 @@ export class LeaderReads {
   }
 }
 
-interface Question {
+interface ReadIndexRequest {
   readonly id: string
   readonly reads: readonly ClientRead[]
   readonly firstUs: number
   sentUs: number
 }
 
-interface Ready {
+interface ConfirmedReads {
   readonly index: number
   readonly reads: readonly ClientRead[]
 }
 
-export class FollowerReads {
+export class FollowerReadQueue {
   private waiting: ClientRead[] = []
-  private ready: Ready[] = []
+  private ready: ConfirmedReads[] = []
   private count = 0
-  private questions = 0
-  /** One question to the leader at a time; what arrives meanwhile goes with the next. */
-  asked: Question | null = null
+  private requestCount = 0
+  /** The only ReadIndex request in flight. Reads that arrive meanwhile join the next request. */
+  inFlight: ReadIndexRequest | null = null
 
   get hasWaiting(): boolean {
     return this.waiting.length > 0
   }
 
   add(read: ClientRead): boolean {
-    if (this.count >= MOST_READS) return false
+    if (this.count >= MAX_PENDING_READS) return false
     this.waiting.push(read)
     this.count++
     return true
   }
 
-  /** Moves what waits into a new question; its id is unique across this node's lives. */
-  ask(life: number, nowUs: number): Question {
-    this.questions++
-    this.asked = { id: `${life}.${this.questions}`, reads: this.waiting, firstUs: nowUs, sentUs: nowUs }
+  /** Moves the waiting reads into a new request, whose id is unique across this node's incarnations. */
+  startRequest(incarnation: number, nowUs: number): ReadIndexRequest {
+    this.requestCount++
+    this.inFlight = { id: `${incarnation}.${this.requestCount}`, reads: this.waiting, firstUs: nowUs, sentUs: nowUs }
     this.waiting = []
-    return this.asked
+    return this.inFlight
   }
 
-  /** The leader has answered; an answer to another question is ignored. */
-  answered(id: string, index: number): void {
-    if (this.asked?.id !== id) return
-    this.ready.push({ index, reads: this.asked.reads })
-    this.asked = null
+  /** Records the read index from the leader. A reply to any other request is ignored. */
+  resolve(id: string, index: number): void {
+    if (this.inFlight?.id !== id) return
+    this.ready.push({ index, reads: this.inFlight.reads })
+    this.inFlight = null
   }
 
-  /** Reads whose index has been applied here. */
-  servable(applied: number): readonly ClientRead[] {
+  /** Removes and returns the reads whose read index has been applied locally. */
+  takeServable(applied: number): readonly ClientRead[] {
     if (this.ready.length === 0) return []
     const reads = this.ready.filter((item) => item.index <= applied).flatMap((item) => item.reads)
     this.ready = this.ready.filter((item) => item.index > applied)
@@ -138,10 +137,10 @@ export class FollowerReads {
     return reads
   }
 
-  /** Takes back what no leader has confirmed, to refuse it. */
-  giveUp(): readonly ClientRead[] {
-    const reads = [...(this.asked?.reads ?? []), ...this.waiting]
-    this.asked = null
+  /** Removes and returns the reads that have no read index yet, so that they can be refused. */
+  takeUnconfirmed(): readonly ClientRead[] {
+    const reads = [...(this.inFlight?.reads ?? []), ...this.waiting]
+    this.inFlight = null
     this.waiting = []
     this.count -= reads.length
     return reads

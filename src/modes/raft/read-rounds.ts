@@ -1,39 +1,39 @@
 /**
- * Whom a leader asks before it answers reads. A majority is enough, and each node that is asked costs a wake-up. So it asks those that answered
- * the round before first, and everybody if that takes longer than usual.
+ * Chooses the followers for a ReadIndex heartbeat round. A quorum suffices and each message costs a wake-up, so the leader contacts only
+ * the fastest followers of the last round, and falls back to all if they are slow.
  */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Progress } from './progress.ts'
+import type { FollowerProgress } from './progress.ts'
 import type { RaftState } from './state.ts'
 
-/** Less would ask everybody whenever a process has to wait for the processor. */
-const LEAST_PATIENCE_US = 2_000
+/** A shorter delay would trigger the fallback whenever a process has to wait for the CPU. */
+const MIN_FALLBACK_DELAY_US = 2_000
 
 export class ReadRounds {
-  /** With the leader they are a majority. Empty: everybody is asked. */
-  private quick: readonly EndpointId[] = []
-  private askedUs = 0
-  private tookUs = 0
-  /** Then everybody is asked; Infinity while nobody is waited for, or all are asked already. */
-  askAllUs = Number.POSITIVE_INFINITY
+  /** Followers that form a quorum with the leader. If empty, all followers are contacted. */
+  private fastestPeers: readonly EndpointId[] = []
+  private startedUs = 0
+  private lastRoundUs = 0
+  /** When to fall back to all followers; Infinity if no round is pending or all were contacted. */
+  broadcastAtUs = Number.POSITIVE_INFINITY
 
-  /** A round for reads begins: who is to be asked. */
-  begin(raft: RaftState): readonly Progress[] {
+  /** Starts a read round and returns the followers to contact. */
+  begin(raft: RaftState): readonly FollowerProgress[] {
     const all = [...(raft.leadership?.progress.values() ?? [])]
-    const quick = all.filter(({ id }) => this.quick.includes(id))
-    const known = [raft.id, ...quick.filter(({ lost }) => !lost).map(({ id }) => id)]
-    // A lease needs everybody's promise.
-    const enough = raft.options.reads === 'index' && raft.membership.hasQuorum((id) => known.includes(id))
-    this.askedUs = raft.nowUs
-    this.askAllUs = enough ? raft.nowUs + Math.max(LEAST_PATIENCE_US, 2 * this.tookUs) : Number.POSITIVE_INFINITY
-    return enough ? quick : all
+    const fastest = all.filter(({ id }) => this.fastestPeers.includes(id))
+    const counted = [raft.id, ...fastest.filter(({ lost }) => !lost).map(({ id }) => id)]
+    // With lease reads, every follower is asked for its promise.
+    const isQuorum = raft.options.reads === 'index' && raft.membership.hasQuorum((id) => counted.includes(id))
+    this.startedUs = raft.nowUs
+    this.broadcastAtUs = isQuorum ? raft.nowUs + Math.max(MIN_FALLBACK_DELAY_US, 2 * this.lastRoundUs) : Number.POSITIVE_INFINITY
+    return isQuorum ? fastest : all
   }
 
-  /** A majority has echoed this round: those that did were the first. */
-  confirmed(raft: RaftState, round: number): void {
+  /** Remembers which followers acknowledged the round first, and how long the quorum took. */
+  recordConfirmed(raft: RaftState, round: number): void {
     const first = [...(raft.leadership?.progress.values() ?? [])].filter((peer) => peer.round >= round && raft.membership.isVoter(peer.id))
-    this.quick = first.map(({ id }) => id)
-    this.tookUs = raft.nowUs - this.askedUs
-    this.askAllUs = Number.POSITIVE_INFINITY
+    this.fastestPeers = first.map(({ id }) => id)
+    this.lastRoundUs = raft.nowUs - this.startedUs
+    this.broadcastAtUs = Number.POSITIVE_INFINITY
   }
 }

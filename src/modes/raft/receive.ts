@@ -1,37 +1,37 @@
-/** What a message does to a node: whose it is, whether its term counts, and which rule takes it. */
+/** Parses an incoming Raft message, checks its sender and term, and dispatches it to its handler. */
 
 import { unreachable } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import { reached } from '../../machine/situations.ts'
 import { handlePreVote, handlePreVoteReply, handleVote, handleVoteReply } from './election.ts'
-import { isBound } from './lease.ts'
-import { handleChange } from './member-requests.ts'
-import { type PeerMessage, parseMessage } from './messages.ts'
-import { answeredAlone } from './no-agreement.ts'
+import { hasActivePromise } from './lease.ts'
+import { handleChangeRequest } from './member-requests.ts'
+import { parseRaftMessage, type RaftPeerMessage } from './messages.ts'
+import { handleWithoutConsensus } from './no-agreement.ts'
 import { handleRead, handleReadIndex, handleReadIndexReply } from './reads.ts'
 import {
-  answerOldTerm,
+  dispatchSnapshotReply,
   handleAppend,
   handleAppendReply,
   handleHeartbeat,
   handleHeartbeatReply,
-  handleSnapshotProgress,
+  rejectStaleTerm,
 } from './replication.ts'
 import { handleOpen, handleWrite } from './requests.ts'
-import { becomeFollower, drawElectionDeadline, inLiveLease } from './roles.ts'
+import { becomeFollower, hasActiveLeader, resetElectionTimer } from './roles.ts'
 import { situations } from './situations.ts'
 import { handleSnapshot } from './snapshot-receiving.ts'
 import type { RaftState } from './state.ts'
 import { handleTimeoutNow } from './transfer.ts'
 
-export function receive(raft: RaftState, from: EndpointId, raw: unknown): void {
-  const message = parseMessage(raw)
+export function dispatchMessage(raft: RaftState, from: EndpointId, raw: unknown): void {
+  const message = parseRaftMessage(raw)
   if (message === null) {
     raft.drop('malformed')
     return
   }
-  if (raft.bug === 'no-agreement' && answeredAlone(raft, from, message)) return
+  if (raft.bug === 'no-agreement' && handleWithoutConsensus(raft, from, message)) return
   switch (message.type) {
     case 'open':
       handleOpen(raft, from, message)
@@ -43,7 +43,7 @@ export function receive(raft: RaftState, from: EndpointId, raw: unknown): void {
       handleRead(raft, from, message)
       return
     case 'change':
-      handleChange(raft, from, message)
+      handleChangeRequest(raft, from, message)
       return
     case 'reply':
     case 'refusal':
@@ -51,19 +51,19 @@ export function receive(raft: RaftState, from: EndpointId, raw: unknown): void {
       raft.drop('not-for-a-node')
       return
     default:
-      // Whom the log does not name yet, or no longer, may be right all the same: a new leader, or a candidate that others have promoted.
+      // Accept messages from nodes outside the local configuration: the sender may be a leader or candidate of a newer one.
       if (from === raft.id || !isNode(from)) {
         raft.drop('not-a-member')
         return
       }
-      receivePeer(raft, from, message)
+      dispatchPeerMessage(raft, from, message)
       return
   }
 }
 
-function receivePeer(raft: RaftState, from: EndpointId, message: PeerMessage): void {
+function dispatchPeerMessage(raft: RaftState, from: EndpointId, message: RaftPeerMessage): void {
   switch (message.type) {
-    // These two carry a term that is not the sender's.
+    // PreVote messages carry a proposed term, not the sender's current term.
     case 'pre-vote':
       handlePreVote(raft, from, message)
       return
@@ -81,9 +81,9 @@ function receivePeer(raft: RaftState, from: EndpointId, message: PeerMessage): v
       return
     case 'vote':
       if (message.term > raft.term) {
-        // Dissertation §4.2.3: whoever was cut off or removed shall not depose a leader that is heard.
-        const isProtected = isBound(raft) || (raft.options.leaseRefusal && inLiveLease(raft))
-        if (isProtected && message.handed !== true) {
+        // A partitioned or removed node must not depose a leader that is still active (Raft dissertation §4.2.3).
+        const isInLease = hasActivePromise(raft) || (raft.options.leaseRefusal && hasActiveLeader(raft))
+        if (isInLease && message.handed !== true) {
           reached(situations.voteIgnored)
           raft.drop('vote-in-live-lease')
           return
@@ -95,7 +95,7 @@ function receivePeer(raft: RaftState, from: EndpointId, message: PeerMessage): v
     case 'append':
     case 'heartbeat':
     case 'snapshot':
-      if (!followLeader(raft, from, message.term)) return
+      if (!acceptLeader(raft, from, message.term)) return
       if (message.type === 'append') handleAppend(raft, from, message)
       else if (message.type === 'snapshot') handleSnapshot(raft, from, message)
       else handleHeartbeat(raft, from, message)
@@ -104,7 +104,7 @@ function receivePeer(raft: RaftState, from: EndpointId, message: PeerMessage): v
     case 'append-reply':
     case 'heartbeat-reply':
     case 'snapshot-reply':
-      receiveReply(raft, from, message)
+      dispatchReply(raft, from, message)
       return
     default:
       unreachable(message)
@@ -112,10 +112,10 @@ function receivePeer(raft: RaftState, from: EndpointId, message: PeerMessage): v
   }
 }
 
-function receiveReply(
+function dispatchReply(
   raft: RaftState,
   from: EndpointId,
-  message: Extract<PeerMessage, { type: 'vote-reply' | 'append-reply' | 'heartbeat-reply' | 'snapshot-reply' }>,
+  message: Extract<RaftPeerMessage, { type: 'vote-reply' | 'append-reply' | 'heartbeat-reply' | 'snapshot-reply' }>,
 ): void {
   if (message.term > raft.term) {
     becomeFollower(raft, message.term, null, `${from} is in term ${message.term}`)
@@ -127,24 +127,24 @@ function receiveReply(
   }
   if (message.type === 'vote-reply') handleVoteReply(raft, from, message)
   else if (message.type === 'append-reply') handleAppendReply(raft, from, message)
-  else if (message.type === 'snapshot-reply') handleSnapshotProgress(raft, from, message)
+  else if (message.type === 'snapshot-reply') dispatchSnapshotReply(raft, from, message)
   else handleHeartbeatReply(raft, from, message)
 }
 
-/** True if the sender leads this node's term. */
-function followLeader(raft: RaftState, from: EndpointId, term: number): boolean {
+/** Becomes a follower of the sender and returns true, unless its term is stale or this node leads the same term. */
+function acceptLeader(raft: RaftState, from: EndpointId, term: number): boolean {
   if (term < raft.term) {
-    answerOldTerm(raft, from)
+    rejectStaleTerm(raft, from)
     return false
   }
   if (term === raft.term && raft.role === 'leader') {
-    // Election safety is broken, and this node cannot say by whom.
+    // Two leaders in one term violate Election Safety, and this node cannot tell which is at fault.
     raft.emit('two-leaders', { term, other: from })
     raft.drop('second-leader')
     return false
   }
   becomeFollower(raft, term, from, `${from} leads term ${term}`)
   raft.lastLeaderContactUs = raft.nowUs
-  drawElectionDeadline(raft)
+  resetElectionTimer(raft)
   return true
 }

@@ -1,122 +1,129 @@
 /**
- * What a node's records come to when it starts. The beginning of the `log` stream may be gone, where a snapshot stands for it, and the oldest
- * records that are left may speak of entries that are gone, too.
+ * Rebuilds a Raft node's state from its write-ahead log at startup. The `log` stream may have been compacted up to a snapshot, and its
+ * oldest remaining records may refer to compacted entries.
  */
 
 import { assert } from '../../machine/assert.ts'
 import { reached } from '../../machine/situations.ts'
-import { partsOf } from '../led/chunks.ts'
-import { type DecodedEntry, decodeRecord } from './entry.ts'
+import { joinChunks } from '../led/chunks.ts'
+import { type DecodedEntry, decodeRaftRecord } from './entry.ts'
 import { situations } from './situations.ts'
-import { type About, decodeBulk, isNote, membershipOf, type SnapshotNote } from './snapshot.ts'
-import { Incoming } from './snapshot-receiving.ts'
+import { decodeBulkRecord, isSnapshotMarker, type SnapshotMarker, type SnapshotMetadata, snapshotMembershipOf } from './snapshot.ts'
+import { IncomingSnapshot } from './snapshot-receiving.ts'
 import type { RaftState } from './state.ts'
 
-/** Chunks that were written one after the other. */
-interface Series {
+/** The consecutively written chunks of one snapshot. */
+interface ChunkSeries {
   readonly number: number
   readonly firstAt: number
-  /** Of those that came from a leader. */
-  readonly about: About | null
+  /** Metadata of a snapshot received from a leader; null for a locally created one. */
+  readonly about: SnapshotMetadata | null
   readonly chunks: Uint8Array[]
 }
 
-/** Answers whether an earlier version wrote that the disk was lost, without saying when. */
-export function recover(raft: RaftState, log: readonly Uint8Array[], bulk: readonly Uint8Array[]): boolean {
-  const noteAt = log.findLastIndex(isNote) + 1
-  const note = noteAt === 0 ? null : readNoteIn(log[noteAt - 1])
-  const series = readBulk(raft, bulk, note)
-  if (note !== null) recoverStore(raft, note, series.named)
-  if (series.coming?.isSpoiled === false) raft.snapshots.incoming = series.coming
-  const entriesFrom = note === null ? 1 : firstKeptAt(log, noteAt, note)
-  // Earlier versions let the entries behind the snapshot go if others had replaced them by then.
-  const areReplaced = entriesFrom === noteAt && note?.before.index === note?.about.index
-  // Where term, vote and a lost disk were said anew before the snapshot's record: all before may go.
-  let saidAt = noteAt
-  let hasLost = false
+/** Returns whether the WAL has a disk-loss record in the format of earlier versions, without an incarnation. */
+export function recoverFromWal(raft: RaftState, log: readonly Uint8Array[], bulk: readonly Uint8Array[]): boolean {
+  const markerAt = log.findLastIndex(isSnapshotMarker) + 1
+  const marker = markerAt === 0 ? null : decodeMarker(log[markerAt - 1])
+  const series = recoverChunks(raft, bulk, marker)
+  if (marker !== null) recoverStore(raft, marker, series.named)
+  if (series.coming?.isCorrupt === false) raft.snapshots.incoming = series.coming
+  const entriesFrom = marker === null ? 1 : firstRetainedPosition(log, markerAt, marker)
+  // Earlier versions compacted the entries after the snapshot if they had been overwritten by then.
+  const areReplaced = entriesFrom === markerAt && marker?.before.index === marker?.about.index
+  // Position of the last hard state before the snapshot marker. Older hard states may be compacted.
+  let hardStateAt = markerAt
+  let hasLegacyLoss = false
   for (const bytes of log) {
-    const record = decodeRecord(bytes)
+    const record = decodeRaftRecord(bytes)
     raft.position++
     assert(record !== null, `log record ${raft.position} is not readable`)
     if (record.kind === 'entry' && raft.position >= entriesFrom) recoverEntry(raft, record.entry)
-    if (record.kind === 'lost') hasLost = true
+    if (record.kind === 'lost') hasLegacyLoss = true
     if (record.kind === 'hard') {
       raft.recoverHardState(record)
-      if (raft.position < noteAt) saidAt = raft.position
+      if (raft.position < markerAt) hardStateAt = raft.position
     }
-    if (note !== null && raft.position === noteAt) {
-      assert(raft.log.last === note.last || areReplaced, `the log ends at entry ${raft.log.last} where it had entries up to ${note.last}`)
-      raft.log.commitTo(note.about.index)
+    if (marker !== null && raft.position === markerAt) {
+      assert(
+        raft.log.last === marker.last || areReplaced,
+        `the log ends at entry ${raft.log.last} where it had entries up to ${marker.last}`,
+      )
+      raft.log.commitTo(marker.about.index)
     }
   }
-  // A crash may have come before all that the snapshot stands for was let go.
-  if (note !== null && series.named !== null)
-    raft.snapshots.replaced = {
-      recordAt: noteAt,
-      before: note.before,
-      logFrom: Math.min(saidAt, entriesFrom),
+  // The node may have crashed before it compacted the records that the snapshot replaces.
+  if (marker !== null && series.named !== null)
+    raft.snapshots.pendingCompaction = {
+      recordAt: markerAt,
+      before: marker.before,
+      logFrom: Math.min(hardStateAt, entriesFrom),
       bulkFrom: series.named.firstAt,
     }
-  return hasLost
+  return hasLegacyLoss
 }
 
-function readNoteIn(bytes: Uint8Array | undefined): SnapshotNote {
-  const record = decodeRecord(bytes ?? new Uint8Array())
+function decodeMarker(bytes: Uint8Array | undefined): SnapshotMarker {
+  const record = decodeRaftRecord(bytes ?? new Uint8Array())
   assert(record?.kind === 'snapshot', 'the record of the newest snapshot is readable')
   return record.note
 }
 
-/** The chunks that the log names, and those of a snapshot that was under way from a leader. */
-function readBulk(raft: RaftState, bulk: readonly Uint8Array[], note: SnapshotNote | null): Record<'named' | 'coming', Incoming | null> {
-  let found: Series[] = []
+/** Returns the snapshot that the marker refers to (`named`) and one that was being received from a leader (`coming`). */
+function recoverChunks(
+  raft: RaftState,
+  bulk: readonly Uint8Array[],
+  marker: SnapshotMarker | null,
+): Record<'named' | 'coming', IncomingSnapshot | null> {
+  let found: ChunkSeries[] = []
   for (const bytes of bulk) {
-    const record = decodeBulk(bytes)
+    const record = decodeBulkRecord(bytes)
     raft.bulkPosition++
     assert(record !== null, `bulk record ${raft.bulkPosition} is not readable`)
     const { series: number, kind } = record
     if (found.at(-1)?.number !== number) {
       const about = kind === 'incoming' ? record.about : null
-      found = [...found.filter((one) => one.number === note?.series), { number, firstAt: raft.bulkPosition, about, chunks: [] }]
+      found = [...found.filter((series) => series.number === marker?.series), { number, firstAt: raft.bulkPosition, about, chunks: [] }]
     }
     if (kind === 'chunk') found.at(-1)?.chunks.push(record.bytes)
   }
-  const named = found.find(({ number }) => number === note?.series)
+  const named = found.find(({ number }) => number === marker?.series)
   const newest = found.at(-1)
   raft.snapshots.series = newest?.number ?? 0
   return {
-    named: named === undefined || note === null ? null : gather(named, note.about),
-    coming: newest === undefined || newest === named || newest.about === null ? null : gather(newest, newest.about),
+    named: named === undefined || marker === null ? null : assembleSnapshot(named, marker.about),
+    coming: newest === undefined || newest === named || newest.about === null ? null : assembleSnapshot(newest, newest.about),
   }
 }
 
-function gather({ number, firstAt, chunks }: Series, about: About): Incoming {
-  const gathered = new Incoming(about, number, firstAt)
-  for (const chunk of chunks) gathered.take(chunk)
-  return gathered
+function assembleSnapshot({ number, firstAt, chunks }: ChunkSeries, about: SnapshotMetadata): IncomingSnapshot {
+  const snapshot = new IncomingSnapshot(about, number, firstAt)
+  for (const chunk of chunks) snapshot.addChunk(chunk)
+  return snapshot
 }
 
-function recoverStore(raft: RaftState, { about, before }: SnapshotNote, named: Incoming | null): void {
+function recoverStore(raft: RaftState, { about, before }: SnapshotMarker, named: IncomingSnapshot | null): void {
   assert(
-    named?.isWhole === true && !named.isSpoiled,
+    named?.isComplete === true && !named.isCorrupt,
     `the snapshot up to entry ${about.index} is not whole, and the log begins behind entry ${before.index}`,
   )
   reached(situations.snapshotRestored)
-  raft.store.restore(partsOf(named.chunks))
+  raft.store.restore(joinChunks(named.chunks))
   raft.applied = about.index
-  raft.log.restartBehind(before, membershipOf(about))
+  raft.log.resetAfter(before, snapshotMembershipOf(about))
   raft.snapshots.newest = { about, chunks: named.chunks }
 }
 
 /**
- * Where the first entry stands that the log kept when the snapshot's record was written. What came before it spoke of entries that are gone, or
- * was replaced.
+ * Returns the WAL position of the first entry that the log retained when the snapshot marker was written. Entry records before it were
+ * compacted or overwritten.
  */
-function firstKeptAt(log: readonly Uint8Array[], noteAt: number, { last, before }: SnapshotNote): number {
-  for (let at = noteAt - 1; at > 0 && last > before.index; at--) {
-    const record = decodeRecord(log[at - 1] ?? new Uint8Array())
+function firstRetainedPosition(log: readonly Uint8Array[], markerAt: number, { last, before }: SnapshotMarker): number {
+  for (let at = markerAt - 1; at > 0 && last > before.index; at--) {
+    const record = decodeRaftRecord(log[at - 1] ?? new Uint8Array())
     if (record?.kind === 'entry' && record.entry.index === before.index + 1) return at
   }
-  return noteAt
+  return markerAt
 }
 
 function recoverEntry({ log, position }: RaftState, entry: DecodedEntry): void {
@@ -124,6 +131,6 @@ function recoverEntry({ log, position }: RaftState, entry: DecodedEntry): void {
   assert(log.last > 0 || index === 1, `the log begins with entry ${index}, and no snapshot holds what came before it`)
   if (index <= log.last) log.truncateFrom(index)
   log.append(entry, position)
-  // A long log is applied in its time, and read again then: its commands all at once would be many times its bytes.
-  log.forgetCommand(index)
+  // Decode the command again when it is applied: keeping a long log decoded would take many times its size in memory.
+  log.evictCommand(index)
 }

@@ -1,37 +1,37 @@
 /**
- * When a leader sends. A message wakes its receiver, and mostly that costs more than what is in it. So what can wait a moment leaves with what
- * comes next. New entries leave for all followers at once: if the leader dies, their logs are equally long, and each of them can be elected.
+ * Batches the leader's messages, since waking a receiver usually costs more than the payload. New entries go to all followers at once, so
+ * that their logs are equally long and any of them can be elected if the leader fails.
  */
-import type { Progress } from './progress.ts'
+import type { FollowerProgress } from './progress.ts'
 import type { RaftState } from './state.ts'
 
 /**
- * New entries wait until those that left before them are committed, but no longer than this. Then each disk needs one sync for all of them. With
- * a longer time a slow disk would have nothing to do between two syncs.
+ * New entries wait until the previous batch is committed, but at most this long, so that one fsync covers many entries. A longer delay
+ * would leave a slow disk idle between fsyncs.
  */
-const ENTRIES_US = 3_000
-/** A follower that gets no new entries hears this long after a commit of it. */
-const COMMIT_US = 10_000
+const MAX_BATCH_DELAY_US = 3_000
+/** Delay before a new commit index is sent on its own, if no append has carried it. */
+const COMMIT_NOTICE_DELAY_US = 10_000
 
-/** Leader, at the end of a step: lets new entries leave if it is time. Answers when it will be; Infinity when none wait. */
+/** Releases new entries for sending if they are due. Returns when the waiting entries will be due, or Infinity if none wait. */
 export function releaseEntries({ log, leadership, options, nowUs }: RaftState): number {
   if (leadership === null || leadership.released >= log.last) return Number.POSITIVE_INFINITY
-  const dueUs = leadership.releasedUs + ENTRIES_US
-  if (leadership.released > log.commit && nowUs < dueUs && !fills(leadership.released + 1, log, options.batchBytes)) return dueUs
+  const dueUs = leadership.releasedUs + MAX_BATCH_DELAY_US
+  if (leadership.released > log.commit && nowUs < dueUs && !fillsBatch(leadership.released + 1, log, options.batchBytes)) return dueUs
   leadership.released = log.last
   leadership.releasedUs = nowUs
   return Number.POSITIVE_INFINITY
 }
 
-/** Whether the entries from this one on are worth an append of their own. */
-function fills(first: number, log: RaftState['log'], batchBytes: number): boolean {
+/** Whether the entries from `first` on fill a whole append. */
+function fillsBatch(first: number, log: RaftState['log'], batchBytes: number): boolean {
   let bytes = 0
   for (let index = first; index <= log.last && bytes < batchBytes; index++) bytes += log.sizeAt(index)
   return bytes >= batchBytes
 }
 
-/** When to tell this follower how far the log is committed; Infinity when it knows. */
-export function commitDueUs({ log, leadership }: RaftState, peer: Progress): number {
-  const isNews = peer.state === 'replicate' && Math.min(log.commit, peer.match) > peer.toldCommit
-  return isNews && leadership !== null ? leadership.committedUs + COMMIT_US : Number.POSITIVE_INFINITY
+/** Returns when to send the commit index to this follower, or Infinity if it is up to date. */
+export function commitDueUs({ log, leadership }: RaftState, peer: FollowerProgress): number {
+  const isBehind = peer.state === 'replicate' && Math.min(log.commit, peer.match) > peer.sentCommit
+  return isBehind && leadership !== null ? leadership.committedUs + COMMIT_NOTICE_DELAY_US : Number.POSITIVE_INFINITY
 }

@@ -1,4 +1,7 @@
-/** The rare situations that Raft's code handles, and the beginnings of its multi-step procedures. The simulator counts them and aims faults at them. */
+/**
+ * Rare situations in the Raft code, and the starting points of its multi-step procedures. The simulator counts them and targets faults at
+ * them.
+ */
 import { declareSituations } from '../../machine/situations.ts'
 
 export const situations = declareSituations('raft', {

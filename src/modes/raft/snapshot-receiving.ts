@@ -1,149 +1,157 @@
 /**
- * A follower that lacks what its leader's log does not have any more gets a snapshot in its place (§7). Chunks count in their order only, and the
- * leader is told which comes next: whatever is lost, doubled or late, and whoever leads, the follower goes on where it is.
+ * The follower's side of InstallSnapshot (Raft paper §7). Chunks are accepted only in order and each reply requests the next, so a transfer
+ * resumes after loss, duplication, delay or a leader change.
  */
 
 import { assert } from '../../machine/assert.ts'
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import { partsOf } from '../led/chunks.ts'
-import { chain, type Digest, EMPTY_DIGEST, showDigest } from '../led/digest.ts'
-import { decodeRecord } from './entry.ts'
-import type { PeerMessage } from './messages.ts'
-import { acknowledge } from './replication.ts'
+import { joinChunks } from '../led/chunks.ts'
+import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest } from '../led/digest.ts'
+import { decodeRaftRecord } from './entry.ts'
+import type { RaftPeerMessage } from './messages.ts'
+import { acknowledgeAppend } from './replication.ts'
 import { situations } from './situations.ts'
-import { type About, encodeChunk, encodeIncoming, isSame, membershipOf, placeOf } from './snapshot.ts'
-import { giveUpTaking } from './snapshot-taking.ts'
-import { adopt } from './snapshots.ts'
+import {
+  encodeChunkRecord,
+  encodeIncomingRecord,
+  isSameSnapshot,
+  type SnapshotMetadata,
+  snapshotMembershipOf,
+  snapshotPointOf,
+} from './snapshot.ts'
+import { abortLocalSnapshot } from './snapshot-taking.ts'
+import { activateSnapshot } from './snapshots.ts'
 import type { RaftState } from './state.ts'
 
-type Of<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }>
+type MessageOf<T extends RaftPeerMessage['type']> = Extract<RaftPeerMessage, { type: T }>
 
-export class Incoming {
-  readonly about: About
+export class IncomingSnapshot {
+  readonly about: SnapshotMetadata
   readonly series: number
-  /** Where its first record stands in the `bulk` stream. */
+  /** Position of the snapshot's first record in the `bulk` stream. */
   readonly firstAt: number
   readonly chunks: Uint8Array[] = []
-  /** Of the leader that sent the newest chunk. Null until one has in this life. */
+  /** Term of the leader that sent the latest chunk; null until a chunk arrives in this incarnation. */
   term: number | null = null
   private hash: Digest = EMPTY_DIGEST
 
-  constructor(about: About, series: number, firstAt: number) {
+  constructor(about: SnapshotMetadata, series: number, firstAt: number) {
     this.about = about
     this.series = series
     this.firstAt = firstAt
   }
 
-  take(chunk: Uint8Array): void {
+  addChunk(chunk: Uint8Array): void {
     this.chunks.push(chunk)
-    this.hash = chain(this.hash, chunk)
+    this.hash = extendDigest(this.hash, chunk)
   }
 
-  get isWhole(): boolean {
+  get isComplete(): boolean {
     return this.chunks.length === this.about.chunks
   }
 
-  /** Whether it has all its chunks, and they are not those that the leader has. */
-  get isSpoiled(): boolean {
-    return this.isWhole && showDigest(this.hash) !== this.about.hash
+  /** Whether all chunks have arrived but their hash differs from the leader's. */
+  get isCorrupt(): boolean {
+    return this.isComplete && formatDigest(this.hash) !== this.about.hash
   }
 }
 
-/** The caller has taken the term and knows the leader. */
-export function handleSnapshot(raft: RaftState, from: EndpointId, message: Of<'snapshot'>): void {
+/** Handles a snapshot chunk. The caller has already adopted the term and the leader. */
+export function handleSnapshot(raft: RaftState, from: EndpointId, message: MessageOf<'snapshot'>): void {
   const { about, number, bytes } = message
-  const { term, life, lostDisk: lost } = raft
-  if (hasAlready(raft, about)) {
-    acknowledge(raft, from, raft.log.commit)
+  const { term, incarnation, lostDisk: lost } = raft
+  if (commitIfLogCovers(raft, about)) {
+    acknowledgeAppend(raft, from, raft.log.commit)
     return
   }
   const incoming = incomingFor(raft, message)
-  if (incoming !== null && !incoming.isWhole && number === incoming.chunks.length) {
-    incoming.take(bytes)
-    raft.storeBulk(encodeChunk(incoming.series, bytes))
-    reached(incoming.isWhole ? situations.snapshotReceived : situations.snapshotChunkReceived)
-    if (raft.bug === 'ack-snapshot-early' && incoming.isWhole) {
-      raft.send(from, { type: 'append-reply', term, ok: true, index: about.index, hintIndex: 0, hintTerm: 0, life, lost })
+  if (incoming !== null && !incoming.isComplete && number === incoming.chunks.length) {
+    incoming.addChunk(bytes)
+    raft.storeBulk(encodeChunkRecord(incoming.series, bytes))
+    reached(incoming.isComplete ? situations.snapshotReceived : situations.snapshotChunkReceived)
+    if (raft.bug === 'ack-snapshot-early' && incoming.isComplete) {
+      raft.send(from, { type: 'append-reply', term, ok: true, index: about.index, hintIndex: 0, hintTerm: 0, life: incarnation, lost })
     }
-    if (incoming.isSpoiled && raft.bug !== 'mix-snapshots') {
+    if (incoming.isCorrupt && raft.bug !== 'mix-snapshots') {
       raft.drop('snapshot-hash')
       raft.snapshots.incoming = null
     }
   }
   const next = raft.snapshots.incoming === incoming ? (incoming?.chunks.length ?? 0) : 0
   if (number > next) reached(situations.snapshotChunkMissing)
-  // What it says it has is on its disk: so a slow disk slows the leader down, and a new life goes on from there.
-  raft.sendOnceKept(from, { type: 'snapshot-reply', term, index: about.index, next, missing: number > next, life, lost })
+  // Reply only once the chunks are durable: a slow disk then throttles the leader, and a restart can resume from here.
+  raft.sendAfterBulkSync(from, { type: 'snapshot-reply', term, index: about.index, next, missing: number > next, life: incarnation, lost })
 }
 
-/** Whether this log has the last entry that the snapshot covers. Then it has all before it too (§5.3), and they are committed. */
-function hasAlready(raft: RaftState, { index, term }: About): boolean {
+/** If the log already has the snapshot's last entry, commits up to it and returns true. By Log Matching, it has all earlier entries too. */
+function commitIfLogCovers(raft: RaftState, { index, term }: SnapshotMetadata): boolean {
   const { log } = raft
   if (raft.bug === 'install-old-snapshot' && index < log.commit) return false
-  const own = log.termAt(index)
+  const localTerm = log.termAt(index)
   assert(
-    index > log.commit || own === null || own === term,
-    `a snapshot has entry ${index} of term ${term}, committed here is one of ${own}`,
+    index > log.commit || localTerm === null || localTerm === term,
+    `a snapshot has entry ${index} of term ${term}, committed here is one of ${localTerm}`,
   )
-  if (index > log.commit && own !== term) return false
-  raft.proven = Math.max(raft.proven, index)
+  if (index > log.commit && localTerm !== term) return false
+  raft.matchedIndex = Math.max(raft.matchedIndex, index)
   log.commitTo(index)
   return true
 }
 
-/** What this chunk belongs to. Only a first chunk begins a snapshot, and never one that its leader has replaced by a newer one. */
-function incomingFor(raft: RaftState, { term, about, number }: Of<'snapshot'>): Incoming | null {
+/** Returns the transfer that this chunk belongs to, or null. Only chunk 0 starts a transfer, and never for a superseded snapshot. */
+function incomingFor(raft: RaftState, { term, about, number }: MessageOf<'snapshot'>): IncomingSnapshot | null {
   const { snapshots } = raft
   const { incoming } = snapshots
-  if (incoming !== null && (isSame(incoming.about, about) || raft.bug === 'mix-snapshots')) {
+  if (incoming !== null && (isSameSnapshot(incoming.about, about) || raft.bug === 'mix-snapshots')) {
     if (incoming.term !== term) reached(situations.snapshotResumed)
     incoming.term = term
     return incoming
   }
   if (number > 0 || (incoming !== null && incoming.term === term && about.index < incoming.about.index)) return null
   if (incoming !== null) reached(situations.snapshotSuperseded)
-  giveUpTaking(raft)
+  abortLocalSnapshot(raft)
   snapshots.series++
-  const begun = new Incoming(about, snapshots.series, raft.bulkPosition + 1)
-  begun.term = term
-  snapshots.incoming = begun
-  raft.storeBulk(encodeIncoming(begun.series, about))
-  return begun
+  const started = new IncomingSnapshot(about, snapshots.series, raft.bulkPosition + 1)
+  started.term = term
+  snapshots.incoming = started
+  raft.storeBulk(encodeIncomingRecord(started.series, about))
+  return started
 }
 
-/** At the end of each step: once all of it is on the disk. */
-export function installWhole(raft: RaftState): void {
+/** Called at the end of each step. Installs the incoming snapshot once all its chunks are durable. */
+export function installCompleteSnapshot(raft: RaftState): void {
   const { snapshots, leader, log } = raft
   const { incoming } = snapshots
-  if (incoming === null || !incoming.isWhole || raft.bulkDurable < raft.bulkPosition) return
+  if (incoming === null || !incoming.isComplete || raft.bulkDurable < raft.bulkPosition) return
   if (raft.role !== 'follower' || leader === null) return
-  // A power cut can take the sender's term, which is in the other stream. The leader may then be an earlier one, with another log.
+  // Wait for a leader to resend a chunk. A power loss can drop the sender's term, which is in the other stream, and the current leader may
+  // then be an older one with a different log.
   if (incoming.term === null) {
     reached(situations.snapshotAwaitsLeader)
     return
   }
   snapshots.incoming = null
-  if (!hasAlready(raft, incoming.about)) install(raft, incoming)
-  acknowledge(raft, leader, log.commit)
+  if (!commitIfLogCovers(raft, incoming.about)) install(raft, incoming)
+  acknowledgeAppend(raft, leader, log.commit)
 }
 
-/** The log is another than the leader's, or ends too early: all of it goes, before anybody sees the new store. */
-function install(raft: RaftState, incoming: Incoming): void {
+/** Replaces the store with the snapshot. The log conflicts with it or ends before it, so the whole log is discarded first. */
+function install(raft: RaftState, incoming: IncomingSnapshot): void {
   const { log, snapshots } = raft
   const { about, chunks } = incoming
   const { index } = about
   const entries = log.last - log.before.index
-  const foreign = raft.bug === 'keep-foreign-tail' ? log.batch(index + 1, Number.POSITIVE_INFINITY) : []
-  log.restartBehind(placeOf(about), raft.bug === 'forget-members' ? log.configurations.at(0) : membershipOf(about))
-  raft.store.restore(partsOf(chunks))
+  const conflictingTail = raft.bug === 'keep-foreign-tail' ? log.batch(index + 1, Number.POSITIVE_INFINITY) : []
+  log.resetAfter(snapshotPointOf(about), raft.bug === 'forget-members' ? log.configurations.at(0) : snapshotMembershipOf(about))
+  raft.store.restore(joinChunks(chunks))
   if (raft.bug === 'forget-sessions') raft.store.forgetSessions()
   raft.applied = index
-  raft.proven = Math.max(raft.proven, index)
+  raft.matchedIndex = Math.max(raft.matchedIndex, index)
   snapshots.coveredBytes = snapshots.appliedBytes
-  adopt(raft, { about, chunks }, incoming, log.before)
-  for (const bytes of foreign) {
-    const record = decodeRecord(bytes)
+  activateSnapshot(raft, { about, chunks }, incoming, log.before)
+  for (const bytes of conflictingTail) {
+    const record = decodeRaftRecord(bytes)
     if (record?.kind === 'entry') raft.appendEntry(record.entry)
   }
   reached(situations.snapshotInstalled)

@@ -1,22 +1,22 @@
 /**
- * A node writes down what its store came to (§7), while it goes on serving: a piece at a time, and the next once the disk has the last, so that
- * votes, heartbeats and appends come in between.
+ * Takes a snapshot of the store (Raft paper §7) while the node keeps serving. Chunks are written in small batches, each after the previous
+ * one is durable, so that votes, heartbeats and appends can interleave.
  */
 import { reached } from '../../machine/situations.ts'
-import { chunksOf } from '../led/chunks.ts'
-import { chain, type Digest, EMPTY_DIGEST, type Place, showDigest } from '../led/digest.ts'
+import { splitIntoChunks } from '../led/chunks.ts'
+import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest, type LogPoint } from '../led/digest.ts'
 import { situations } from './situations.ts'
-import { encodeChunk, MOST_CHUNK_BYTES } from './snapshot.ts'
-import { heldBehind } from './snapshot-sending.ts'
-import { adopt } from './snapshots.ts'
+import { encodeChunkRecord, MAX_CHUNK_BYTES } from './snapshot.ts'
+import { compactionLimit } from './snapshot-sending.ts'
+import { activateSnapshot } from './snapshots.ts'
 import type { RaftState } from './state.ts'
 
-/** Written in one go: about a millisecond of work. */
-const GO_BYTES = 64 * 1_024
+/** Bytes written per step: about a millisecond of work. */
+const WRITE_BATCH_BYTES = 64 * 1_024
 
-export interface Taking {
-  /** The last entry that it covers. */
-  readonly place: Place
+export interface SnapshotInProgress {
+  /** The last entry that the snapshot covers. */
+  readonly point: LogPoint
   readonly membership: readonly unknown[]
   readonly source: Generator<Uint8Array>
   readonly series: number
@@ -26,20 +26,20 @@ export interface Taking {
   hash: Digest
 }
 
-/** After each entry that is applied: equal logs make nodes take their snapshots at equal entries, so that one may go on with another's. */
-export function takeWhenDue(raft: RaftState, index: number): void {
+/** Called after each applied entry, so that all nodes snapshot at the same indexes and one leader can resume another's transfer. */
+export function startSnapshotIfDue(raft: RaftState, index: number): void {
   const { snapshots } = raft
   snapshots.appliedBytes += raft.log.sizeAt(index)
-  if (snapshots.taking !== null || !isDue(raft, index)) return
+  if (snapshots.inProgress !== null || !isDue(raft, index)) return
   if (snapshots.incoming !== null && snapshots.incoming.about.index > index) return
   reached(situations.snapshotBegun)
   snapshots.incoming = null
   snapshots.coveredBytes = snapshots.appliedBytes
   snapshots.series++
-  snapshots.taking = {
-    place: raft.log.placeAt(index),
-    membership: raft.log.configurations.at(index).data,
-    source: chunksOf(raft.store.snapshot(), Math.min(raft.options.batchBytes, MOST_CHUNK_BYTES)),
+  snapshots.inProgress = {
+    point: raft.log.pointAt(index),
+    membership: raft.log.configurations.at(index).serialized,
+    source: splitIntoChunks(raft.store.snapshot(), Math.min(raft.options.batchBytes, MAX_CHUNK_BYTES)),
     series: snapshots.series,
     firstAt: raft.bulkPosition + 1,
     chunks: [],
@@ -48,53 +48,53 @@ export function takeWhenDue(raft: RaftState, index: number): void {
   }
 }
 
-/** One from the leader comes in its place. */
-export function giveUpTaking({ snapshots }: RaftState): void {
-  snapshots.taking?.source.return(undefined)
-  snapshots.taking = null
+/** Aborts the snapshot being written, because one from the leader replaces it. */
+export function abortLocalSnapshot({ snapshots }: RaftState): void {
+  snapshots.inProgress?.source.return(undefined)
+  snapshots.inProgress = null
 }
 
 function isDue({ snapshots, options }: RaftState, index: number): boolean {
   const { index: covered, bytes: size } = snapshots.newest?.about ?? { index: 0, bytes: 0 }
   const bytes = snapshots.appliedBytes - snapshots.coveredBytes
   if (index - covered < options.snapshotAfter && bytes < options.snapshotBytes) return false
-  // A large store is not written again and again for a few entries: what is written stays in proportion to what comes in.
+  // Snapshot a large store only after as many bytes of new entries, to bound write amplification.
   return size <= options.snapshotBytes || bytes >= size
 }
 
-/** At the end of each step. */
+/** Called at the end of each step. Writes the next chunks, and activates the snapshot once all are durable. */
 export function writeSnapshot(raft: RaftState): void {
   const { snapshots } = raft
-  const { taking } = snapshots
-  if (taking === null || raft.bulkDurable < raft.bulkPosition) return
-  writeMore(raft, taking)
+  const { inProgress } = snapshots
+  if (inProgress === null || raft.bulkDurable < raft.bulkPosition) return
+  writeNextChunks(raft, inProgress)
   if (raft.bulkDurable < raft.bulkPosition) return
-  const { place, membership, chunks, bytes, hash } = taking
-  const { index, term, digest } = place
-  const about = { index, term, digest: showDigest(digest), membership, chunks: chunks.length, bytes, hash: showDigest(hash) }
-  snapshots.taking = null
-  adopt(raft, { about, chunks }, taking, keptBehind(raft, index))
+  const { point, membership, chunks, bytes, hash } = inProgress
+  const { index, term, digest } = point
+  const about = { index, term, digest: formatDigest(digest), membership, chunks: chunks.length, bytes, hash: formatDigest(hash) }
+  snapshots.inProgress = null
+  activateSnapshot(raft, { about, chunks }, inProgress, compactionPoint(raft, index))
   raft.emit('snapshot-taken', { index, bytes, leads: raft.leadership !== null })
 }
 
-/** Stores nothing if nothing is left. */
-function writeMore(raft: RaftState, taking: Taking): void {
-  const enough = taking.bytes + GO_BYTES
-  while (taking.bytes < enough) {
-    const { done, value: chunk } = taking.source.next()
+function writeNextChunks(raft: RaftState, inProgress: SnapshotInProgress): void {
+  const limitBytes = inProgress.bytes + WRITE_BATCH_BYTES
+  while (inProgress.bytes < limitBytes) {
+    const { done, value: chunk } = inProgress.source.next()
     if (done === true) return
-    raft.storeBulk(encodeChunk(taking.series, chunk))
-    taking.chunks.push(chunk)
-    taking.bytes += chunk.length
-    taking.hash = chain(taking.hash, chunk)
+    raft.storeBulk(encodeChunkRecord(inProgress.series, chunk))
+    inProgress.chunks.push(chunk)
+    inProgress.bytes += chunk.length
+    inProgress.hash = extendDigest(inProgress.hash, chunk)
   }
 }
 
-/** The entry behind which the log will begin: a follower that is a little behind shall find what it needs. */
-function keptBehind(raft: RaftState, index: number): Place {
+/** Returns the last entry to compact. A tail of entries is retained for followers that lag slightly. */
+function compactionPoint(raft: RaftState, index: number): LogPoint {
   const { log, options } = raft
   const oldest = Math.max(log.before.index, index - options.keepTail)
-  let behind = index
-  for (let bytes = log.sizeAt(behind); behind > oldest && bytes <= options.snapshotBytes; bytes += log.sizeAt(behind)) behind--
-  return log.placeAt(Math.max(log.before.index, Math.min(behind, heldBehind(raft))))
+  let compactIndex = index
+  for (let bytes = log.sizeAt(compactIndex); compactIndex > oldest && bytes <= options.snapshotBytes; bytes += log.sizeAt(compactIndex))
+    compactIndex--
+  return log.pointAt(Math.max(log.before.index, Math.min(compactIndex, compactionLimit(raft))))
 }

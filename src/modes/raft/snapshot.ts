@@ -1,109 +1,109 @@
 /**
- * A snapshot is what a store came to up to an entry (§7), as bytes in chunks that fit a datagram each. Equal stores give equal chunks, so
- * a follower may get one snapshot from several leaders, and a hash over all of them says that it has them all.
+ * The format of Raft snapshots (Raft paper §7): metadata, datagram-sized chunks and their WAL records. Equal stores give equal chunks, so a
+ * follower may receive one snapshot from several leaders and verify it with one hash.
  */
 
 import { assert } from '../../machine/assert.ts'
 import { decodeList, encode } from '../../machine/codec.ts'
-import { isDigest, type Place, readDigest, showDigest } from '../led/digest.ts'
+import { formatDigest, isDigest, type LogPoint, parseDigest } from '../led/digest.ts'
 import { Membership } from './membership.ts'
 
-/** A datagram has 7.8 kB (node/envelope.ts), of which the message around a chunk takes some. */
-export const MOST_CHUNK_BYTES = 6 * 1_024
+/** A datagram holds 7.8 kB, which must also fit the message around the chunk. */
+export const MAX_CHUNK_BYTES = 6 * 1_024
 
-/** Two snapshots of which this is equal are the same. */
-export interface About {
-  /** The last entry that it covers. */
+/** Identifies a snapshot: snapshots with equal metadata are identical. */
+export interface SnapshotMetadata {
+  /** Index of the last entry that the snapshot covers. */
   readonly index: number
   readonly term: number
-  /** Of the log up to there. */
+  /** Hash chain of the log up to `index`. */
   readonly digest: string
-  /** Who belonged to the cluster at that entry, as plain data. */
+  /** The serialized configuration in effect at `index`. */
   readonly membership: readonly unknown[]
   readonly chunks: number
-  /** In all chunks. */
+  /** Total size of all chunks. */
   readonly bytes: number
-  /** Over all chunks. */
+  /** Hash chain over all chunks. */
   readonly hash: string
 }
 
-export interface Snapshot {
-  readonly about: About
+export interface RaftSnapshot {
+  readonly about: SnapshotMetadata
   readonly chunks: readonly Uint8Array[]
 }
 
-/** The record in the `log` stream that makes a snapshot count; its chunks are durable in the `bulk` stream by then. */
-export interface SnapshotNote {
-  readonly about: About
-  /** Which of the chunks there are its own. */
+/** The record in the `log` stream that activates a snapshot. Its chunks are already durable in the `bulk` stream. */
+export interface SnapshotMarker {
+  readonly about: SnapshotMetadata
+  /** Id of the snapshot's chunk series in the `bulk` stream. */
   readonly series: number
-  /** The log ends here at this moment: whatever stands behind it in the stream so far is gone. */
+  /** The log's last index when the marker was written. Earlier records with a higher index are void. */
   readonly last: number
-  /** The log begins behind this entry from now on. */
-  readonly before: Place
+  /** The last compacted entry; the log starts after it. */
+  readonly before: LogPoint
 }
 
-export type BulkRecord =
+export type RaftBulkRecord =
   | { readonly kind: 'chunk'; readonly series: number; readonly bytes: Uint8Array }
-  /** The chunks of this series come from a leader: a new life may go on where this one stopped. */
-  | { readonly kind: 'incoming'; readonly series: number; readonly about: About }
+  /** Starts a chunk series received from a leader, so that the transfer can resume after a restart. */
+  | { readonly kind: 'incoming'; readonly series: number; readonly about: SnapshotMetadata }
 
-export function placeOf({ index, term, digest }: About): Place {
-  return { index, term, digest: readDigest(digest) }
+export function snapshotPointOf({ index, term, digest }: SnapshotMetadata): LogPoint {
+  return { index, term, digest: parseDigest(digest) }
 }
 
-export function membershipOf({ membership }: About): Membership {
-  const known = Membership.read(membership)
-  assert(known !== null, 'a snapshot says who belongs to the cluster')
-  return known
+export function snapshotMembershipOf({ membership }: SnapshotMetadata): Membership {
+  const parsed = Membership.deserialize(membership)
+  assert(parsed !== null, 'a snapshot says who belongs to the cluster')
+  return parsed
 }
 
-export function isSame(one: About, other: About): boolean {
-  return one.index === other.index && one.term === other.term && one.chunks === other.chunks && one.hash === other.hash
+export function isSameSnapshot(a: SnapshotMetadata, b: SnapshotMetadata): boolean {
+  return a.index === b.index && a.term === b.term && a.chunks === b.chunks && a.hash === b.hash
 }
 
-/** What came from a disk or a network; null for anything else. */
-export function readAbout(value: unknown): About | null {
+/** Validates metadata from disk or the network. Returns null if it is malformed. */
+export function parseSnapshotMetadata(value: unknown): SnapshotMetadata | null {
   if (typeof value !== 'object' || value === null) return null
-  const { index, term, digest, membership, chunks, bytes, hash } = value as Partial<About>
+  const { index, term, digest, membership, chunks, bytes, hash } = value as Partial<SnapshotMetadata>
   const counts = [index, term, chunks, bytes].every((count) => Number.isSafeInteger(count) && (count ?? 0) > 0)
-  return counts && isDigest(digest) && isDigest(hash) && Membership.read(membership) !== null ? (value as About) : null
+  return counts && isDigest(digest) && isDigest(hash) && Membership.deserialize(membership) !== null ? (value as SnapshotMetadata) : null
 }
 
-export function encodeNote({ about, series, last, before }: SnapshotNote): Uint8Array {
-  return encode(['snapshot', about, series, last, before.index, before.term, showDigest(before.digest)])
+export function encodeSnapshotMarker({ about, series, last, before }: SnapshotMarker): Uint8Array {
+  return encode(['snapshot', about, series, last, before.index, before.term, formatDigest(before.digest)])
 }
 
-const NAME = encode('snapshot')
+const MARKER_TAG = encode('snapshot')
 
-/** Whether a record of the `log` stream names a snapshot, without reading it: the list's header, then its first element. */
-export function isNote(record: Uint8Array): boolean {
-  return NAME.every((byte, i) => record[i + 1] === byte)
+/** Whether a WAL record is a snapshot marker. Compares the bytes after the array header, without decoding the record. */
+export function isSnapshotMarker(record: Uint8Array): boolean {
+  return MARKER_TAG.every((byte, i) => record[i + 1] === byte)
 }
 
-/** The fields behind the record's name. */
-export function readNote([about, series, last, index, term, digest]: readonly unknown[]): SnapshotNote | null {
-  const known = readAbout(about)
-  if (known === null || !isDigest(digest)) return null
+/** Parses the fields that follow the record's tag. Returns null if they are malformed. */
+export function parseSnapshotMarker([about, series, last, index, term, digest]: readonly unknown[]): SnapshotMarker | null {
+  const parsed = parseSnapshotMetadata(about)
+  if (parsed === null || !isDigest(digest)) return null
   const counts = [series, last, index, term]
   if (!counts.every((count): count is number => Number.isSafeInteger(count) && (count as number) >= 0)) return null
   const [inSeries = 0, lastIndex = 0, beforeIndex = 0, beforeTerm = 0] = counts
-  return { about: known, series: inSeries, last: lastIndex, before: { index: beforeIndex, term: beforeTerm, digest: readDigest(digest) } }
+  return { about: parsed, series: inSeries, last: lastIndex, before: { index: beforeIndex, term: beforeTerm, digest: parseDigest(digest) } }
 }
 
-export function encodeChunk(series: number, bytes: Uint8Array): Uint8Array {
+export function encodeChunkRecord(series: number, bytes: Uint8Array): Uint8Array {
   return encode(['chunk', series, bytes])
 }
 
-export function encodeIncoming(series: number, about: About): Uint8Array {
+export function encodeIncomingRecord(series: number, about: SnapshotMetadata): Uint8Array {
   return encode(['incoming', series, about])
 }
 
-/** Null for bytes that are not a record of ours. */
-export function decodeBulk(bytes: Uint8Array): BulkRecord | null {
+/** Returns null for malformed bytes. */
+export function decodeBulkRecord(bytes: Uint8Array): RaftBulkRecord | null {
   const [kind, series, content] = decodeList(bytes) ?? []
   if (typeof series !== 'number') return null
   if (kind === 'chunk') return content instanceof Uint8Array ? { kind, series, bytes: content } : null
-  const about = kind === 'incoming' ? readAbout(content) : null
+  const about = kind === 'incoming' ? parseSnapshotMetadata(content) : null
   return about === null ? null : { kind: 'incoming', series, about }
 }

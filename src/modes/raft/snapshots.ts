@@ -1,58 +1,58 @@
 /**
- * The snapshots of one node: the one in force, the one that is being written, the one that comes from a leader. A snapshot counts from the
- * record in the `log` stream on that names it; only once that is durable may go what it stands for.
+ * A node's snapshots: the active one, the one being written and the one being received. A snapshot becomes active with its marker in the
+ * `log` stream, and the log is compacted only once that marker is durable.
  */
-import type { Place } from '../led/digest.ts'
-import { encodeNote, type Snapshot } from './snapshot.ts'
-import type { Incoming } from './snapshot-receiving.ts'
-import type { Taking } from './snapshot-taking.ts'
+import type { LogPoint } from '../led/digest.ts'
+import { encodeSnapshotMarker, type RaftSnapshot } from './snapshot.ts'
+import type { IncomingSnapshot } from './snapshot-receiving.ts'
+import type { SnapshotInProgress } from './snapshot-taking.ts'
 import type { RaftState } from './state.ts'
 
-/** What may go, once the record that names the snapshot in force is durable. */
-interface Replaced {
+/** The compaction to perform once the active snapshot's marker is durable. */
+interface PendingCompaction {
   readonly recordAt: number
-  /** The log begins behind this entry then. */
-  readonly before: Place
-  /** The first records that are still needed. An entry that the snapshot's record speaks of is, even if another one has replaced it since. */
+  /** The last entry to compact. */
+  readonly before: LogPoint
+  /** The first WAL positions to keep. Entries that the marker refers to are kept even if they have been overwritten since. */
   readonly logFrom: number
   readonly bulkFrom: number
 }
 
-export class Snapshots {
-  /** In force: the store is what it came to, and all entries since. */
-  newest: Snapshot | null = null
-  taking: Taking | null = null
-  incoming: Incoming | null = null
-  replaced: Replaced | null = null
-  /** Number of the newest series of chunks in the `bulk` stream. */
+export class SnapshotState {
+  /** The active snapshot. The store equals this snapshot plus the entries applied since. */
+  newest: RaftSnapshot | null = null
+  inProgress: SnapshotInProgress | null = null
+  incoming: IncomingSnapshot | null = null
+  pendingCompaction: PendingCompaction | null = null
+  /** Id of the newest chunk series in the `bulk` stream. */
   series = 0
-  /** Bytes of the entries that this life has applied, and how many of them a snapshot covers. */
+  /** Bytes of entries applied in this incarnation, and how many of those a snapshot covers. */
   appliedBytes = 0
   coveredBytes = 0
 }
 
-/** Where the chunks of a snapshot stand in the `bulk` stream. */
-export interface Written {
+/** The location of a snapshot's chunks in the `bulk` stream. */
+export interface ChunkLocation {
   readonly series: number
   readonly firstAt: number
 }
 
-/** From here on the snapshot counts. Its chunks are durable. */
-export function adopt(raft: RaftState, snapshot: Snapshot, { series, firstAt }: Written, before: Place): void {
-  const stated = raft.bug === 'drop-vote' ? raft.position + 1 : raft.restate()
-  const logFrom = Math.min(stated, raft.log.positionAt(before.index + 1) ?? stated)
-  const recordAt = raft.storeRecord(encodeNote({ about: snapshot.about, series, last: raft.log.last, before }))
+/** Writes the marker that makes the snapshot active. Its chunks must be durable. */
+export function activateSnapshot(raft: RaftState, snapshot: RaftSnapshot, { series, firstAt }: ChunkLocation, before: LogPoint): void {
+  const hardStateAt = raft.bug === 'drop-vote' ? raft.position + 1 : raft.rewriteHardState()
+  const logFrom = Math.min(hardStateAt, raft.log.positionAt(before.index + 1) ?? hardStateAt)
+  const recordAt = raft.storeRecord(encodeSnapshotMarker({ about: snapshot.about, series, last: raft.log.last, before }))
   raft.snapshots.newest = snapshot
-  raft.snapshots.replaced = { recordAt, before, logFrom, bulkFrom: firstAt }
+  raft.snapshots.pendingCompaction = { recordAt, before, logFrom, bulkFrom: firstAt }
 }
 
-/** Lets go what the snapshot in force stands for, if its record is durable. */
-export function dropReplaced(raft: RaftState): void {
+/** Compacts the log and the WAL up to the active snapshot, once its marker is durable. */
+export function compactIfDurable(raft: RaftState): void {
   const { log, snapshots } = raft
-  const { replaced } = snapshots
-  if (replaced === null || (raft.durable < replaced.recordAt && raft.bug !== 'drop-log-early')) return
-  snapshots.replaced = null
-  log.dropUpTo(replaced.before.index)
-  raft.compact('log', replaced.logFrom - 1)
-  raft.compact('bulk', replaced.bulkFrom - 1)
+  const { pendingCompaction } = snapshots
+  if (pendingCompaction === null || (raft.durable < pendingCompaction.recordAt && raft.bug !== 'drop-log-early')) return
+  snapshots.pendingCompaction = null
+  log.compactTo(pendingCompaction.before.index)
+  raft.compact('log', pendingCompaction.logFrom - 1)
+  raft.compact('bulk', pendingCompaction.bulkFrom - 1)
 }

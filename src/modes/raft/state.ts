@@ -1,6 +1,6 @@
 /**
- * Everything a Raft node knows, and the effects of the step under way. The rules live in the files beside this one, as
- * functions over this state: roles, election, replication, reads, requests.
+ * All state of a Raft node, and the output of the current step. The protocol rules are functions over this state, in election/,
+ * replication/, reads/, snapshot/ and membership/.
  */
 import { assert } from '../../machine/assert.ts'
 import {
@@ -14,152 +14,152 @@ import {
 } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
 import type { BoundedMap } from '../bounded-map.ts'
-import { Attempts } from '../led/attempts.ts'
-import type { ChangeAnswer } from '../led/messages.ts'
-import { Store } from '../led/store.ts'
-import type { MakeOwner } from '../led/stores/stores.ts'
-import { TurnedAwayClients } from '../led/turned-away.ts'
-import type { NodeRoleOptions } from '../mode.ts'
-import { type Bug, readBug } from './bugs.ts'
-import type { CatchUp } from './catch-up.ts'
-import { type Command, type DecodedEntry, encodeEntry, encodeHard, type LogRecord } from './entry.ts'
-import type { Lease } from './lease.ts'
+import { AttemptTracker } from '../led/attempts.ts'
+import type { ChangeProgress } from '../led/messages.ts'
+import { ReplicatedStore } from '../led/store.ts'
+import type { ShardOwnerFactory } from '../led/stores/stores.ts'
+import { RefusedClients } from '../led/turned-away.ts'
+import type { NodeMachineOptions } from '../mode.ts'
+import { parseRaftBug, type RaftBug } from './bugs.ts'
+import type { LearnerCatchUp } from './catch-up.ts'
+import { type DecodedEntry, encodeEntry, encodeHardState, type RaftCommand, type RaftWalRecord } from './entry.ts'
+import type { LeaderLease } from './lease.ts'
 import { RaftLog } from './log.ts'
 import { LogClock } from './log-clock.ts'
 import { Membership } from './membership.ts'
-import type { PeerMessage, RaftMessage } from './messages.ts'
-import type { Progress } from './progress.ts'
-import { FollowerReads, type LeaderReads } from './read-queues.ts'
+import type { RaftMessage, RaftPeerMessage } from './messages.ts'
+import type { FollowerProgress } from './progress.ts'
+import { FollowerReadQueue, type LeaderReadQueue } from './read-queues.ts'
 import type { ReadRounds } from './read-rounds.ts'
-import { type RaftOptions, readOptions } from './settings.ts'
-import { Snapshots } from './snapshots.ts'
-import type { Transfer } from './transfer.ts'
+import { parseRaftOptions, type RaftOptions } from './settings.ts'
+import { SnapshotState } from './snapshots.ts'
+import type { LeadershipTransfer } from './transfer.ts'
 
-export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
+export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 
-/** A round of asking for votes, or for pre-votes. */
+/** The state of one election or pre-vote round. */
 export interface Candidacy {
-  /** The term asked for. */
+  /** The term that the node is campaigning for. */
   readonly term: number
-  /** A set of voters, not a count: a doubled datagram is one vote. */
-  readonly answers: Map<EndpointId, boolean>
-  /** Our own vote counts once the record that holds it, at this position, is durable. 0: it waits for nothing. */
+  /** The reply of each voter. Keyed by voter, so that a duplicated datagram counts once. */
+  readonly votes: Map<EndpointId, boolean>
+  /** WAL position of the candidate's own vote, which counts once it is durable; 0 in a pre-vote. */
   ownVoteAt: number
   resendUs: number
-  /** The leader itself asked for this election. */
-  readonly handed: boolean
+  /** Whether the leader requested this election with TimeoutNow. */
+  readonly isTransfer: boolean
 }
 
-export interface Waiter {
+export interface WaitingClient {
   readonly client: EndpointId
   readonly request: string
   readonly attempt: number
-  /** The first attempt that came, where this one is a copy. */
+  /** The first attempt that arrived, if this one is a retry. */
   readonly heard?: number
 }
 
-export interface Leadership {
-  readonly progress: Map<EndpointId, Progress>
-  /** Our own count of heartbeat rounds. */
+export interface LeaderState {
+  readonly progress: Map<EndpointId, FollowerProgress>
+  /** The number of the latest heartbeat round. */
   round: number
   nextHeartbeatUs: number
-  /** The newest entry that may leave for the followers, and since when. */
+  /** The highest index released for sending to followers, and when it was released. */
   released: number
   releasedUs: number
-  /** When something that waits to be sent has to leave; Infinity when nothing waits. */
+  /** When the next batched message is due; Infinity if none is waiting. */
   nextSendUs: number
-  /** When the commit index last moved. */
+  /** When the commit index last advanced. */
   committedUs: number
-  /** Check-quorum measures silence from here at the earliest. */
+  /** The earliest time from which CheckQuorum measures silence. */
   listeningSinceUs: number
-  /** Who waits for the entry at this index. */
-  readonly waiters: Map<number, Waiter>
-  /** The request of each session that is on its way through the log: a copy of it needs no second entry. */
-  readonly underWay: Map<number, { readonly serial: number; readonly index: number; readonly sinceUs: number }>
-  readonly reads: LeaderReads
+  /** The client waiting for each uncommitted entry, by index. */
+  readonly waiters: Map<number, WaitingClient>
+  /** Each session's write that is appended but not yet applied, so that a retry needs no second entry. */
+  readonly pendingWrites: Map<number, { readonly serial: number; readonly index: number; readonly sinceUs: number }>
+  readonly reads: LeaderReadQueue
   readonly readRounds: ReadRounds
-  readonly lease: Lease
+  readonly lease: LeaderLease
   uncommittedBytes: number
-  /** Learners that are to be promoted. */
-  readonly catchUps: Map<EndpointId, CatchUp>
-  /** By request that would leave fewer voters: the heartbeat round after which those that stay have to answer first. */
-  readonly proofs: BoundedMap<string, number>
-  /** By request: what was refused for certain. */
-  readonly refusedChanges: BoundedMap<string, ChangeAnswer>
-  /** The requests for which this leader began a change. */
+  /** Catch-up progress of the learners that await promotion. */
+  readonly catchUps: Map<EndpointId, LearnerCatchUp>
+  /** For each removal request, the heartbeat round after which a quorum of the remaining voters must reply. */
+  readonly quorumCheckRounds: BoundedMap<string, number>
+  /** Membership requests that were definitely refused, by request id. */
+  readonly refusedChanges: BoundedMap<string, ChangeProgress>
+  /** Membership requests for which this leader started a change. */
   readonly begunChanges: BoundedMap<string, true>
-  transfer: Transfer | null
+  transfer: LeadershipTransfer | null
 }
 
-/** Requests that are remembered; each comes from a person. */
-export const MOST_REFUSED = 256
+/** Number of membership requests that a leader remembers. Users issue them, so they are few. */
+export const MAX_TRACKED_CHANGES = 256
 
 export class RaftState {
   readonly id: EndpointId
-  readonly bug: Bug
+  readonly bug: RaftBug
   readonly random: Random
   readonly log: RaftLog
-  readonly store: Store
-  readonly snapshots = new Snapshots()
-  readonly attempts = new Attempts()
+  readonly store: ReplicatedStore
+  readonly snapshots = new SnapshotState()
+  readonly attempts = new AttemptTracker()
   readonly clock = new LogClock()
-  readonly followerReads = new FollowerReads()
+  readonly followerReads = new FollowerReadQueue()
   readonly dropped = new Map<string, number>()
-  readonly turnedAway = new TurnedAwayClients()
+  readonly refusedClients = new RefusedClients()
   options: RaftOptions
 
   nowUs = 0
-  life = 1
-  /** The life in which it found its disk gone; 0: it never did. */
+  incarnation = 1
+  /** The incarnation in which this node lost its disk; 0 if it never did. */
   lostIn = 0
   term = 0
   vote: EndpointId | null = null
-  role: Role = 'follower'
-  /** Known leader of this term. */
+  role: RaftRole = 'follower'
+  /** The leader of the current term, if known. */
   leader: EndpointId | null = null
   candidacy: Candidacy | null = null
-  leadership: Leadership | null = null
+  leadership: LeaderState | null = null
   applied = 0
-  /** Follower: up to here an append of this term, to this life, met our log. Only that much is the leader's log for certain. */
-  proven = 0
+  /** The highest index at which this incarnation's log is known to match the current leader's. */
+  matchedIndex = 0
   electionDeadlineUs = Number.POSITIVE_INFINITY
   lastLeaderContactUs = Number.NEGATIVE_INFINITY
-  /** Until then it elects nobody: it has promised that to a leader, or may have before it restarted. */
-  boundUntilUs = Number.NEGATIVE_INFINITY
-  /** The longest time for which a promise of its may still hold, and the record that says so. */
+  /** The node must not vote until this time, because of a lease promise that it made or may have made before a restart. */
+  promisedUntilUs = Number.NEGATIVE_INFINITY
+  /** The longest lease promise that may still be in effect, and the WAL position of the record that stores it. */
   longestPromiseUs = 0
   private promiseAt = 0
-  /** How long a promise leaders ask for now, and since when no other length. */
-  private asked = { us: 0, sinceUs: 0 }
-  /** Reads that it answered under a lease. */
+  /** The promise duration that leaders currently request, and since when it has been unchanged. */
+  private requestedPromise = { us: 0, sinceUs: 0 }
+  /** Number of reads served under the leader lease. */
   leaseReads = 0
   electionsStarted = 0
   electionsWon = 0
-  /** Records of the `log` stream: handed out, and known durable. */
+  /** The last written and the last durable position in the WAL's `log` stream. */
   position = 0
   durable = 0
-  /** The same of the `bulk` stream, which has the chunks of snapshots. */
+  /** The last written and the last durable position in the `bulk` stream, which holds snapshot chunks. */
   bulkPosition = 0
   bulkDurable = 0
   lastCommitEventUs = Number.NEGATIVE_INFINITY
   reportedCommit = 0
-  /** Where the log ended when this life began. */
+  /** The log's last index when this incarnation started. */
   recoveredLast = 0
-  private hardChanged = false
+  private isHardStateDirty = false
   private output: Output = emptyOutput()
-  private gated: Send[] = []
+  private awaitingSync: Send[] = []
 
-  /** `makeOwner`: where this cluster is one of several, and has only some of the keys. */
-  constructor(given: NodeRoleOptions, makeOwner: MakeOwner | null = null) {
-    this.id = given.id
-    this.bug = readBug(given.bug)
-    this.random = given.random
-    this.options = readOptions(given.settings)
-    this.log = new RaftLog(new Membership({ voters: given.members }))
-    this.store = new Store(this.options.sessions, this.bug, makeOwner)
+  /** `createOwner` is given if this cluster is one replica group of a sharded store. */
+  constructor(nodeOptions: NodeMachineOptions, createOwner: ShardOwnerFactory | null = null) {
+    this.id = nodeOptions.id
+    this.bug = parseRaftBug(nodeOptions.bug)
+    this.random = nodeOptions.random
+    this.options = parseRaftOptions(nodeOptions.settings)
+    this.log = new RaftLog(new Membership({ voters: nodeOptions.members }))
+    this.store = new ReplicatedStore(this.options.sessions, this.bug, createOwner)
   }
 
-  /** Who belongs to the cluster: the newest that stands in the log, committed or not. */
+  /** The current configuration: the newest in the log, committed or not. */
   get membership(): Membership {
     const { commit, configurations } = this.log
     if (this.bug === 'members-at-commit') return configurations.at(commit)
@@ -168,28 +168,28 @@ export class RaftState {
   }
 
   /**
-   * It cannot know how it voted and what it acknowledged, so it does neither vote nor count, until the others have taken it in anew: those
-   * who could miss its word are a minority by then. One that is removed later remembers what it did since.
+   * Whether this node lost its disk and has not been readmitted. It has forgotten its votes and acknowledgements, so it neither votes nor
+   * counts towards a quorum. A node that is readmitted and later removed stays trusted.
    */
   get lostDisk(): boolean {
     if (this.lostIn === 0 || this.bug === 'trust-wiped') return false
-    const told = this.membership.has(this.id) ? this.membership : this.log.configurations.newestWith(this.id)
-    return told?.trusts(this.id, this.lostIn) !== true
+    const configuration = this.membership.has(this.id) ? this.membership : this.log.configurations.newestWith(this.id)
+    return configuration?.trusts(this.id, this.lostIn) !== true
   }
 
   send(to: EndpointId, message: RaftMessage): void {
     this.output.send.push({ to, message })
   }
 
-  /** Leaves once all that the `bulk` stream was given so far is durable. */
-  sendOnceKept(to: EndpointId, message: PeerMessage): void {
+  /** Sends the message once everything written to the `bulk` stream so far is durable. */
+  sendAfterBulkSync(to: EndpointId, message: RaftPeerMessage): void {
     if (this.bulkPosition <= this.bulkDurable) this.send(to, message)
     else this.output.sendAfter.push({ to, message, stream: 'bulk', upTo: this.bulkPosition })
   }
 
-  /** Leaves once everything stored so far, this step included, is durable: votes and acknowledgements promise it. */
-  sendDurably(to: EndpointId, message: PeerMessage): void {
-    this.gated.push({ to, message })
+  /** Sends the message once all WAL writes, including this step's, are durable. Votes and acknowledgements require this. */
+  sendDurably(to: EndpointId, message: RaftPeerMessage): void {
+    this.awaitingSync.push({ to, message })
   }
 
   emit(type: string, fields: Readonly<Record<string, unknown>> = {}): void {
@@ -204,16 +204,16 @@ export class RaftState {
   setHardState(term: number, vote: EndpointId | null): void {
     assert(term >= this.term, `term would go back from ${this.term} to ${term}`)
     if (term === this.term && vote === this.vote) return
-    // A vote given in this step gets its own record, though the next term already follows it.
+    // Persist a vote cast in this step before the new term overwrites it.
     if (term > this.term && this.vote !== null) this.storeHardState()
-    if (term > this.term) this.proven = 0
+    if (term > this.term) this.matchedIndex = 0
     this.term = term
     this.vote = vote
-    this.hardChanged = true
+    this.isHardStateDirty = true
   }
 
-  /** What a record on disk says; it need not be written again. */
-  recoverHardState({ term, vote, lostIn, promiseUs }: Extract<LogRecord, { kind: 'hard' }>): void {
+  /** Restores the hard state from a WAL record, without marking it dirty. */
+  recoverHardState({ term, vote, lostIn, promiseUs }: Extract<RaftWalRecord, { kind: 'hard' }>): void {
     assert(term >= this.term, `stored term goes back from ${this.term} to ${term}`)
     this.term = term
     this.vote = vote
@@ -221,39 +221,39 @@ export class RaftState {
     this.longestPromiseUs = promiseUs
   }
 
-  /** What it promised in earlier lives is forgotten. */
-  loseDisk(): void {
-    this.lostIn = this.life
-    this.hardChanged = true
+  /** Records that the votes and acknowledgements of earlier incarnations were lost with the disk. */
+  recordDiskLoss(): void {
+    this.lostIn = this.incarnation
+    this.isHardStateDirty = true
   }
 
-  forgetLoss(): void {
+  clearDiskLoss(): void {
     this.lostIn = 0
-    this.hardChanged = true
+    this.isHardStateDirty = true
   }
 
-  /** True once the disk has it. */
+  /** Persists the longest promise duration. Returns true once it is durable. */
   storeLongestPromise(us: number): boolean {
-    if (us !== this.asked.us) this.asked = { us, sinceUs: this.nowUs }
-    // All longer ones are over by now. Kept for ever, they would hold up the first election after each restart.
-    if (us < this.longestPromiseUs && this.nowUs - this.asked.sinceUs >= this.longestPromiseUs) {
+    if (us !== this.requestedPromise.us) this.requestedPromise = { us, sinceUs: this.nowUs }
+    // All longer promises have expired. Keeping their duration would delay the first election after every restart.
+    if (us < this.longestPromiseUs && this.nowUs - this.requestedPromise.sinceUs >= this.longestPromiseUs) {
       this.longestPromiseUs = us
-      this.hardChanged = true
+      this.isHardStateDirty = true
     }
     if (us > this.longestPromiseUs) {
       this.longestPromiseUs = us
-      this.hardChanged = true
+      this.isHardStateDirty = true
       this.promiseAt = this.storeHardState()
     }
     return this.durable >= this.promiseAt
   }
 
-  /** Writes the hard state if it changed, and tells the position of the record that holds it. */
+  /** Writes the hard state if it changed. Returns a WAL position that covers it. */
   storeHardState(): number {
-    if (!this.hardChanged) return this.position
-    this.hardChanged = false
+    if (!this.isHardStateDirty) return this.position
+    this.isHardStateDirty = false
     const vote = this.bug === 'forget-vote' ? null : this.vote
-    return this.storeRecord(encodeHard(this.term, vote, this.longestPromiseUs, this.lostIn))
+    return this.storeRecord(encodeHardState(this.term, vote, this.longestPromiseUs, this.lostIn))
   }
 
   storeRecord(bytes: Uint8Array): number {
@@ -268,42 +268,42 @@ export class RaftState {
     return this.bulkPosition
   }
 
-  /** Says term, vote and a lost disk once more, so that the records before may go; answers where. */
-  restate(): number {
-    this.hardChanged = true
+  /** Writes the hard state again, so that older records can be compacted. Returns its WAL position. */
+  rewriteHardState(): number {
+    this.isHardStateDirty = true
     return this.storeHardState()
   }
 
-  /** Nothing up to this record of the stream is needed any more. */
+  /** Allows the host to discard the stream's records up to this position. */
   compact(stream: Stream, upTo: number): void {
     if (upTo > 0) this.output.compact.push({ stream, upTo })
   }
 
-  /** The entry of a new command in our own term. */
-  appendOwn(command: Command): DecodedEntry {
+  /** Appends a new entry in the current term. */
+  appendCommand(command: RaftCommand): DecodedEntry {
     const entry = encodeEntry(this.log.last + 1, this.term, command)
     this.appendEntry(entry)
     return entry
   }
 
   appendEntry(entry: DecodedEntry): void {
-    // The term first: an entry of term t is never durable while term t is not.
+    // Write the term first: an entry must never be durable before its term is.
     this.storeHardState()
     this.log.append(entry, this.storeRecord(entry.bytes))
   }
 
-  /** Ends the step: stores what changed, releases what may leave at once, gates the rest. */
-  finish(deadlineUs: number): Output {
+  /** Ends the step: writes the hard state, and puts `sendDurably` messages behind a durability barrier unless the WAL is already synced. */
+  finishStep(deadlineUs: number): Output {
     this.storeHardState()
-    const messages: readonly { to: EndpointId; message: Message }[] = this.gated
+    const messages: readonly { to: EndpointId; message: Message }[] = this.awaitingSync
     for (const { to, message } of messages) {
       if (this.position <= this.durable || this.bug === 'reply-before-sync') this.output.send.push({ to, message })
       else this.output.sendAfter.push({ to, message, stream: 'log', upTo: this.position })
     }
-    const done = this.output
-    done.deadlineUs = deadlineUs
+    const output = this.output
+    output.deadlineUs = deadlineUs
     this.output = emptyOutput()
-    this.gated = []
-    return done
+    this.awaitingSync = []
+    return output
   }
 }

@@ -1,23 +1,23 @@
-/** What `expect` can ask of a lock or a queue. The leader's own copy answers, and nothing goes through the log. */
-import type { Facts } from '../../machine/contract.ts'
-import type { ClusterPort, KeySubjectSpec } from '../mode.ts'
-import { leaderOf } from './view.ts'
+/** The `expect` subjects for locks and queues. They read the leader's local store, without going through the log. */
+import type { ResultFacts } from '../../machine/contract.ts'
+import type { ClusterInspector, KeySubjectSpec } from '../mode.ts'
+import { findRaftLeader } from './view.ts'
 
-/** Not `none`, which would say that nobody has the lock. */
+/** Distinct from `none`, which would mean that the lock is free. */
 const UNKNOWN = 'unknown: nobody leads'
 
-async function look(port: ClusterPort, about: 'locks' | 'queues', key: string): Promise<Facts | null> {
-  const leader = leaderOf(port.nodes())
-  const answer = leader === null ? null : await port.inspect(leader.id, { what: 'mode', about, args: { key } })
-  return answer === null ? null : (answer as Facts)
+async function inspectLeader(port: ClusterInspector, about: 'locks' | 'queues', key: string): Promise<ResultFacts | null> {
+  const leader = findRaftLeader(port.nodes())
+  const facts = leader === null ? null : await port.inspect(leader.id, { what: 'mode', about, args: { key } })
+  return facts === null ? null : (facts as ResultFacts)
 }
 
-export const keySubjects: readonly KeySubjectSpec[] = [
+export const lockQueueSubjects: readonly KeySubjectSpec[] = [
   {
     name: 'holder',
     help: 'the client that has a lock; none if its lease is over or it was given back',
     read: async (port, key) => {
-      const facts = await look(port, 'locks', key)
+      const facts = await inspectLeader(port, 'locks', key)
       if (facts === null) return UNKNOWN
       return Number(facts.untilMs) > Number(facts.atMs) ? (facts.holder ?? null) : null
     },
@@ -25,11 +25,11 @@ export const keySubjects: readonly KeySubjectSpec[] = [
   {
     name: 'token',
     help: 'the newest token that a lock gave out; 0 if none',
-    read: async (port, key) => (await look(port, 'locks', key))?.token ?? UNKNOWN,
+    read: async (port, key) => (await inspectLeader(port, 'locks', key))?.token ?? UNKNOWN,
   },
   {
     name: 'jobs',
     help: 'how many jobs a queue has that are not done',
-    read: async (port, key) => (await look(port, 'queues', key))?.jobs ?? UNKNOWN,
+    read: async (port, key) => (await inspectLeader(port, 'queues', key))?.jobs ?? UNKNOWN,
   },
 ]

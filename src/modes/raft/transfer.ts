@@ -1,44 +1,44 @@
 /**
- * A leader hands over to a node of choice (dissertation §3.10): that node is brought up to date first, and then asks for votes at once, also
- * while others hear their leader. New writes have to wait meanwhile, or it would never be up to date.
+ * Leadership transfer (Raft dissertation §3.10): the leader brings the target up to date and sends TimeoutNow, on which the target starts
+ * an election at once. New writes are refused meanwhile, so that the target can catch up.
  */
 
 import type { EndpointId } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
-import { campaignNow } from './election.ts'
-import { endLease } from './lease.ts'
-import type { PeerMessage } from './messages.ts'
-import type { Progress } from './progress.ts'
+import { campaignForTransfer } from './election.ts'
+import { revokeLease } from './lease.ts'
+import type { RaftPeerMessage } from './messages.ts'
+import type { FollowerProgress } from './progress.ts'
 import { situations } from './situations.ts'
 import type { RaftState } from './state.ts'
 
-export interface Transfer {
+export interface LeadershipTransfer {
   readonly to: EndpointId
-  /** The client's request that asked for it. */
+  /** Id of the client request that started the transfer. */
   readonly request: string
-  /** Then this leader takes writes again. */
+  /** When the leader abandons the transfer and accepts writes again. */
   readonly untilUs: number
-  /** `given-up`: kept for the client that asks how it went. */
+  /** An abandoned transfer is kept as `given-up`, so that the polling client learns the outcome. */
   state: 'under-way' | 'given-up'
-  /** The node was last told to campaign then: datagrams get lost. */
-  toldUs: number
+  /** When TimeoutNow was last sent. It is resent, since datagrams may be lost. */
+  timeoutNowSentUs: number
 }
 
 export function beginTransfer(raft: RaftState, to: EndpointId, request: string): void {
   if (raft.leadership === null) return
   const untilUs = raft.nowUs + raft.options.electionMaxUs
-  raft.leadership.transfer = { to, request, untilUs, state: 'under-way', toldUs: Number.NEGATIVE_INFINITY }
+  raft.leadership.transfer = { to, request, untilUs, state: 'under-way', timeoutNowSentUs: Number.NEGATIVE_INFINITY }
   reached(situations.transferBegun)
   raft.emit('transfer-began', { to, term: raft.term })
 }
 
-/** New writes would keep the next leader from being up to date. */
-export function handsOver({ leadership }: RaftState): boolean {
+/** Whether a leadership transfer is in progress, during which writes are refused. */
+export function isTransferring({ leadership }: RaftState): boolean {
   return leadership?.transfer?.state === 'under-way'
 }
 
-/** Leader, at the end of each step. */
-export function tendTransfer(raft: RaftState): void {
+/** Called at the end of each step. Sends TimeoutNow once the target has caught up, or abandons the transfer at its deadline. */
+export function advanceTransfer(raft: RaftState): void {
   const transfer = raft.leadership?.transfer ?? null
   if (transfer?.state !== 'under-way') return
   const { nowUs, membership, options } = raft
@@ -49,34 +49,34 @@ export function tendTransfer(raft: RaftState): void {
     raft.emit('transfer-given-up', { to: transfer.to, term: raft.term })
     return
   }
-  if (peer.match < raft.log.last || nowUs - transfer.toldUs < options.heartbeatUs) return
+  if (peer.match < raft.log.last || nowUs - transfer.timeoutNowSentUs < options.heartbeatUs) return
   reached(situations.transferOffered)
-  transfer.toldUs = nowUs
-  tellToCampaign(raft, peer)
+  transfer.timeoutNowSentUs = nowUs
+  sendTimeoutNow(raft, peer)
 }
 
-/** The last act of a leader that is no member any more: the voter that holds most need not wait for an election timeout. */
-export function handOver(raft: RaftState): void {
+/** A removed leader sends TimeoutNow to the most up-to-date voter, which saves the cluster an election timeout. */
+export function transferToBestVoter(raft: RaftState): void {
   const voters = [...(raft.leadership?.progress.values() ?? [])].filter(({ id, lost }) => raft.membership.isVoter(id) && !lost)
   const [best] = voters.sort((a, b) => b.match - a.match || b.lastAckUs - a.lastAckUs)
-  if (best !== undefined) tellToCampaign(raft, best)
+  if (best !== undefined) sendTimeoutNow(raft, best)
 }
 
-function tellToCampaign(raft: RaftState, { id, match }: Progress): void {
-  endLease(raft)
+function sendTimeoutNow(raft: RaftState, { id, match }: FollowerProgress): void {
+  revokeLease(raft)
   raft.send(id, { type: 'timeout-now', term: raft.term, index: match, indexTerm: raft.log.termAt(match) ?? 0 })
 }
 
-/** An order that comes late, to a node that has lost what it held then, or from somebody who no longer leads, is none. */
+/** Starts an election, unless the message is stale, is not from the current leader, or names an entry that this node has lost. */
 export function handleTimeoutNow(
   raft: RaftState,
   from: EndpointId,
-  { term, index, indexTerm }: Extract<PeerMessage, { type: 'timeout-now' }>,
+  { term, index, indexTerm }: Extract<RaftPeerMessage, { type: 'timeout-now' }>,
 ): void {
   if (term !== raft.term || raft.leader !== from || raft.role !== 'follower' || raft.log.termAt(index) !== indexTerm) {
     reached(situations.staleOfferIgnored)
     raft.drop('old-timeout-now')
     return
   }
-  campaignNow(raft)
+  campaignForTransfer(raft)
 }

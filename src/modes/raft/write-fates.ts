@@ -1,48 +1,48 @@
-/** Tells what became of writes whose client may never hear it: they were deleted, or committed late. */
-import { isPerson } from '../../machine/ids.ts'
-import { writeWords } from './command-words.ts'
-import type { Command } from './entry.ts'
+/** Emits events for writes whose client may never learn the outcome: overwritten entries and late commits. */
+import { isUserClient } from '../../machine/ids.ts'
+import { formatWrite } from './command-words.ts'
+import type { RaftCommand } from './entry.ts'
 import type { RaftState } from './state.ts'
 
-/** Follower, before its entries from this one on are deleted. */
-export function tellDeleted(raft: RaftState, from: number, byTerm: number): void {
+/** Called on a follower before it truncates its log at `from`. */
+export function reportOverwritten(raft: RaftState, from: number, byTerm: number): void {
   const { log, leader } = raft
   const count = log.last - from + 1
-  raft.emit('entries-overwritten', { from, count, byTerm, leader, ...named(raft, from, log.last, () => true) })
+  raft.emit('entries-overwritten', { from, count, byTerm, leader, ...summarizeWrites(raft, from, log.last, () => true) })
 }
 
 /**
- * Leader, before it commits up to this entry. Late is a write of an earlier term, and one that waited for as long as an election takes. Clients
- * of a load are left out: after a fault hundreds of their writes are late.
+ * Called on the leader before it commits up to `upTo`. A write is late if it is from an earlier term or waited longer than an election
+ * timeout. Load generator clients are excluded: after a fault, hundreds of their writes are late.
  */
-export function tellLate(raft: RaftState, upTo: number): void {
+export function reportLateCommits(raft: RaftState, upTo: number): void {
   const { log, leadership, nowUs, options } = raft
   const isLate = (index: number, { client, session }: Write): boolean => {
-    if (!isPerson(client)) return false
-    const sinceUs = leadership?.underWay.get(session)?.sinceUs ?? nowUs
+    if (!isUserClient(client)) return false
+    const sinceUs = leadership?.pendingWrites.get(session)?.sinceUs ?? nowUs
     return log.termAt(index) !== raft.term || nowUs - sinceUs > options.electionMaxUs
   }
-  // What it read from its disk at its start may have been committed long ago.
-  const late = named(raft, Math.max(log.commit, raft.recoveredLast) + 1, upTo, isLate)
+  // Skip entries recovered from disk at startup, which may have been committed long ago.
+  const late = summarizeWrites(raft, Math.max(log.commit, raft.recoveredLast) + 1, upTo, isLate)
   if (late !== null) raft.emit('committed-late', late)
 }
 
-type Write = Extract<Command, { kind: 'write' }>
+type Write = Extract<RaftCommand, { kind: 'write' }>
 
-/** The first of the wanted writes among these entries, and how many there are. Null for none. */
-function named(
+/** Returns the first matching write in the range and the number of matches, or null if there is none. */
+function summarizeWrites(
   { log }: RaftState,
   from: number,
   to: number,
-  wanted: (index: number, write: Write) => boolean,
+  matches: (index: number, write: Write) => boolean,
 ): { readonly write: string; readonly writes: number } | null {
   let first: Write | null = null
   let writes = 0
   for (let index = from; index <= to; index++) {
     const command = log.commandAt(index)
-    if (command.kind !== 'write' || !wanted(index, command)) continue
+    if (command.kind !== 'write' || !matches(index, command)) continue
     first ??= command
     writes++
   }
-  return first === null ? null : { write: writeWords(first), writes }
+  return first === null ? null : { write: formatWrite(first), writes }
 }

@@ -1,4 +1,4 @@
-/** Known-bad variants of sharded mode: each leaves out one rule of a move, and one check must catch it. */
+/** Known-bad variants of sharded mode: each leaves out one rule of shard migration or of tables, and one check must catch it. */
 import type { BugSpec } from '../mode.ts'
 
 export const bugs: readonly BugSpec[] = [

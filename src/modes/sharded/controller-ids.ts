@@ -1,8 +1,8 @@
-/** The processes that keep the map. */
+/** The endpoint ids of the shard controllers, which own the shard map. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { Settings } from '../mode.ts'
-import { readOptions } from './settings.ts'
+import { parseShardOptions } from './settings.ts'
 
 export function controllerIds(settings: Settings): readonly EndpointId[] {
-  return readOptions(settings).controller === 'raft' ? ['v0', 'v1', 'v2'] : ['v0']
+  return parseShardOptions(settings).controller === 'raft' ? ['v0', 'v1', 'v2'] : ['v0']
 }

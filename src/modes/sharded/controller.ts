@@ -1,290 +1,311 @@
 /**
- * The controller keeps the map: which group has which part. It decides what people ask for and tells clients the map. How a part gets to another group
- * stands in moving.ts.
+ * The shard controller owns the shard map: it serves the map to clients and validates and plans changes. `shard-migrator.ts` carries them
+ * out.
  */
 
 import type { EndpointId, Message } from '../../machine/contract.ts'
 import { reached } from '../../machine/situations.ts'
 import { MS } from '../../machine/time.ts'
-import type { Decider, Keeper } from '../council/decider.ts'
-import type { ChangeAnswer } from '../led/messages.ts'
-import type { HelperRoleOptions } from '../mode.ts'
-import { planned, type Terms, whyNot } from './changes.ts'
-import { whyFull, withKeys } from './directory.ts'
-import { type Kept, type Move, NOTHING_KEPT, readKept, writeKept } from './kept.ts'
-import { type Change, parseWanted, type ToClient, type ToController, type Told } from './messages.ts'
-import { Moving, orderOf } from './moving.ts'
-import { Orders } from './orders.ts'
-import { isDirectory } from './placement.ts'
-import { isFromBefore, Recovery, whyNoMap } from './recovery.ts'
-import { readOptions, type ShardOptions } from './settings.ts'
-import { firstMap, groupOf, groupsOf, partAt, type ShardMap, serversOf } from './shard-map.ts'
+import type { ControllerHost, ControllerLogic } from '../council/decider.ts'
+import type { ChangeProgress } from '../led/messages.ts'
+import type { HelperMachineOptions } from '../mode.ts'
+import { type ClusterLayout, planMapChange, validateMapChange } from './changes.ts'
+import { addDirectoryKeys, whyDirectoryFull } from './directory.ts'
+import {
+  EMPTY_CONTROLLER_STATE,
+  parseControllerState,
+  type ShardControllerState,
+  type ShardMove,
+  serializeControllerState,
+} from './kept.ts'
+import {
+  type MapChangeRequest,
+  type MapChangeResult,
+  parseControllerRequest,
+  type ShardControllerReply,
+  type ShardControllerRequest,
+} from './messages.ts'
+import { ShardMigrator, shardCommandFor } from './moving.ts'
+import { GroupCommandSender } from './orders.ts'
+import { isDirectoryPlacement } from './placement.ts'
+import { formatRecoveryWait, predatesRecovery, ShardMapRecovery } from './recovery.ts'
+import { parseShardOptions, type ShardOptions } from './settings.ts'
+import { groupOf, groupsOf, initialShardMap, type ShardMap, serversOf, shardAt } from './shard-map.ts'
 import { situations } from './situations.ts'
 
-export interface ControllerStatus {
+export interface ShardControllerStatus {
   readonly role: 'controller' | 'standby'
   readonly version: number
   readonly map: ShardMap
-  /** What moves now, and how many parts wait for it. */
+  /** The current migration as text; `waiting` is the number queued behind it. */
   readonly moving: string | null
   readonly waiting: number
-  /** All of them, the one that moves now first, each with the group that gets it. */
-  readonly moves: readonly Move[]
-  /** Keys that went to another group since this process began. */
+  /** All pending migrations, the current one first. */
+  readonly moves: readonly ShardMove[]
   readonly moved: number
-  /** It lost its disk, and has no map until these groups have answered what they have. */
+  /** The groups that must still report their shards before a wiped controller has a map again. */
   readonly waitsFor: readonly string[]
 }
 
-const LOOK_US = 200 * MS
-const MOST_BEGUN = 32
-/** So many new keys fit in one order to a group. */
-const MOST_NEW = 40
+const TICK_US = 200 * MS
+const MAX_REMEMBERED_REQUESTS = 32
+/** Maximum number of new directory keys in one command to a group. */
+const MAX_NEW_KEYS_PER_COMMAND = 40
 
-export class ShardController implements Decider {
+export class ShardController implements ControllerLogic {
   readonly #options: ShardOptions
-  #terms: Terms
-  readonly #orders: Orders
-  readonly #moving: Moving
-  readonly #keeper: Keeper
-  readonly #random: HelperRoleOptions['random']
+  #layout: ClusterLayout
+  readonly #commandSender: GroupCommandSender
+  readonly #migrator: ShardMigrator
+  readonly #host: ControllerHost
+  readonly #random: HelperMachineOptions['random']
   readonly #bug: string
-  /** Null unless the disk with the map is lost, and nobody knows yet what the groups have. */
-  #recovery: Recovery | null = null
-  #kept = NOTHING_KEPT
+  /** Set while the controller rebuilds a lost shard map from the groups. */
+  #recovery: ShardMapRecovery | null = null
+  #state = EMPTY_CONTROLLER_STATE
   #nowUs = 0
   #isOpening = false
-  /** Of a directory, clients that wait for the place of a new key. */
-  readonly #waiting = new Map<EndpointId, string>()
-  /** How many parts the last order moves. */
-  #planned = 0
+  /** Under directory placement, the new key that each waiting client needs a shard for. */
+  readonly #pendingLookups = new Map<EndpointId, string>()
+  #plannedMoves = 0
 
-  constructor({ id, nodes, settings, random, bug }: Omit<HelperRoleOptions, 'helpers'>, keeper: Keeper) {
-    this.#options = readOptions(settings)
+  constructor({ id, nodes, settings, random, bug }: Omit<HelperMachineOptions, 'helpers'>, host: ControllerHost) {
+    this.#options = parseShardOptions(settings)
     const { placement, replicas } = this.#options
     const groups = new Map([...groupsOf(nodes, replicas).keys()].map((group) => [group, serversOf(group, replicas)]))
-    this.#terms = { placement, all: [...groups.keys()], replicas }
-    this.#keeper = keeper
+    this.#layout = { placement, allGroups: [...groups.keys()], replicas }
+    this.#host = host
     this.#random = random
     this.#bug = bug
-    // Of several, one that does not lead any more must not claim the groups: the one that does could not move anything then.
-    const send = (to: EndpointId, message: Message): void => keeper.tell(to, message, this.#recovery !== null)
-    this.#orders = new Orders({ id, groups, settings, random, send })
-    this.#moving = new Moving({
-      orders: this.#orders,
-      kept: () => this.#kept,
-      keep: (kept) => this.#keep(kept),
-      arrived: () => keeper.emit('moved', { parts: this.#planned, version: this.#kept.map.version }),
+    // During recovery, send only after a leadership check: a deposed controller's claim would fence out the current one.
+    const send = (to: EndpointId, message: Message): void => host.sendWhenDurable(to, message, this.#recovery !== null)
+    this.#commandSender = new GroupCommandSender({ id, groups, settings, random, send })
+    this.#migrator = new ShardMigrator({
+      commandSender: this.#commandSender,
+      state: () => this.#state,
+      persist: (state) => this.#persist(state),
+      onAllMoved: () => host.emit('moved', { parts: this.#plannedMoves, version: this.#state.map.version }),
     })
   }
 
-  at(nowUs: number): void {
+  setTime(nowUs: number): void {
     this.#nowUs = nowUs
   }
 
-  begin(kept: string | null, forgot: boolean): void {
-    this.#kept = readKept(kept)
-    if (this.#kept.moves.length > 0) reached(situations.moveResumed)
-    if (this.#kept.reshape !== null) reached(situations.reshapeResumed)
-    this.#orders.forget()
+  activate(state: string | null, wasStateLost: boolean): void {
+    this.#state = parseControllerState(state)
+    if (this.#state.moves.length > 0) reached(situations.moveResumed)
+    if (this.#state.reshape !== null) reached(situations.reshapeResumed)
+    this.#commandSender.reset()
     // A standby may take over a map with a new group before it is told of that group's servers.
-    this.#reach(this.#kept.map.groups)
-    this.#waiting.clear()
-    this.#moving.forget()
+    this.#connectGroups(this.#state.map.groups)
+    this.#pendingLookups.clear()
+    this.#migrator.reset()
     this.#isOpening = false
-    this.#recovery = forgot && this.#bug !== 'first-map-again' ? this.#recover() : null
+    this.#recovery = wasStateLost && this.#bug !== 'first-map-again' ? this.#startRecovery() : null
   }
 
-  #recover(): Recovery {
-    const done = (kept: Kept): void => {
+  #startRecovery(): ShardMapRecovery {
+    const done = (state: ShardControllerState): void => {
       this.#recovery = null
-      this.#keep(kept)
+      this.#persist(state)
       reached(situations.recoveryFinished)
-      this.#keeper.emit('map-again', { version: kept.map.version })
+      this.#host.emit('map-again', { version: state.map.version })
     }
     reached(situations.recoveryBegun)
-    this.#keeper.emit('map-lost', { groups: this.#terms.all })
+    this.#host.emit('map-lost', { groups: this.#layout.allGroups })
     const by = this.#random.between(0, 0x7fffffff).toString(36)
-    return new Recovery({ orders: this.#orders, terms: this.#terms, first: this.#first, by, done })
+    return new ShardMapRecovery({ commandSender: this.#commandSender, layout: this.#layout, initialGroups: this.#initialGroups, by, done })
   }
 
-  /** Groups that have keys from the start. */
-  get #first(): readonly string[] {
-    return this.#terms.all.slice(0, this.#options.groups)
+  get #initialGroups(): readonly string[] {
+    return this.#layout.allGroups.slice(0, this.#options.groups)
   }
 
   get deadlineUs(): number {
-    return Math.min(this.#nowUs + LOOK_US, this.#orders.deadlineUs)
+    return Math.min(this.#nowUs + TICK_US, this.#commandSender.deadlineUs)
   }
 
-  get status(): ControllerStatus {
-    return { role: 'controller', ...toldOf(this.#kept), moved: this.#moving.moved, waitsFor: this.#recovery?.waitsFor ?? [] }
+  get status(): ShardControllerStatus {
+    return { role: 'controller', ...sharedStatusOf(this.#state), moved: this.#migrator.movedKeys, waitsFor: this.#recovery?.waitsFor ?? [] }
   }
 
-  standby(kept: string | null): ControllerStatus {
-    return { role: 'standby', ...toldOf(readKept(kept)), moved: 0, waitsFor: [] }
+  standbyStatus(state: string | null): ShardControllerStatus {
+    return { role: 'standby', ...sharedStatusOf(parseControllerState(state)), moved: 0, waitsFor: [] }
   }
 
   set(): void {}
 
-  meet(nodes: readonly EndpointId[]): void {
-    this.#terms = { ...this.#terms, all: [...groupsOf(nodes, this.#options.replicas).keys()] }
-    this.#reach(this.#terms.all)
+  updateNodes(nodes: readonly EndpointId[]): void {
+    this.#layout = { ...this.#layout, allGroups: [...groupsOf(nodes, this.#options.replicas).keys()] }
+    this.#connectGroups(this.#layout.allGroups)
   }
 
-  #reach(groups: readonly string[]): void {
-    for (const group of groups) this.#orders.meet(group, serversOf(group, this.#options.replicas))
+  #connectGroups(groups: readonly string[]): void {
+    for (const group of groups) this.#commandSender.addGroup(group, serversOf(group, this.#options.replicas))
   }
 
-  // -- what it hears
+  // -- incoming messages
 
   receive(from: EndpointId, raw: unknown): void {
-    const wanted = parseWanted(raw)
-    if (wanted?.type === 'map-wanted') this.#tellMap(from, wanted.version)
-    else if (wanted?.type === 'row-wanted') this.#tellRow(from, wanted)
-    else if (wanted?.type === 'change') this.#answer(from, wanted)
-    else if (from.startsWith('n')) this.#orders.hear(groupOf(from, this.#options.replicas), from, raw)
+    const message = parseControllerRequest(raw)
+    if (message?.type === 'map-wanted') this.#sendMap(from, message.version)
+    else if (message?.type === 'row-wanted') this.#onDirectoryLookup(from, message)
+    else if (message?.type === 'change') this.#onChangeRequest(from, message)
+    else if (from.startsWith('n')) this.#commandSender.receive(groupOf(from, this.#options.replicas), from, raw)
   }
 
-  #tellMap(to: EndpointId, version: number): void {
-    const { map, fresh } = this.#kept
-    if (fresh.length === 0 && map.version > version) this.#tell(to, { type: 'shard-map', map }, false)
+  #sendMap(to: EndpointId, version: number): void {
+    const { map, fresh } = this.#state
+    if (fresh.length === 0 && map.version > version) this.#send(to, { type: 'shard-map', map }, false)
   }
 
-  #tell(to: EndpointId, message: ToClient, asDecider: boolean): void {
-    this.#keeper.tell(to, message, asDecider)
+  #send(to: EndpointId, message: ShardControllerReply, needsLeadership: boolean): void {
+    this.#host.sendWhenDurable(to, message, needsLeadership)
   }
 
-  // -- the rows of a directory
+  // -- directory placement
 
-  #tellRow(to: EndpointId, { request, key, f }: Extract<ToController, { type: 'row-wanted' }>): void {
-    const { map } = this.#kept
+  #onDirectoryLookup(to: EndpointId, { request, key, f }: Extract<ShardControllerRequest, { type: 'row-wanted' }>): void {
+    const { map } = this.#state
     if (map.version === 0) return
-    const isKnown = partAt(map, key) !== null
-    const why = isKnown || f === 'get' ? null : whyFull(map, key)
+    const isKnown = shardAt(map, key) !== null
+    const why = isKnown || f === 'get' ? null : whyDirectoryFull(map, key)
     if (!isKnown) reached(f === 'get' ? situations.keyUnknown : situations.rowAdded)
-    // Nobody else may have given it a place since.
-    if (!isKnown && f === 'get') this.#tell(to, { type: 'no-row', request }, true)
-    else if (why !== null) this.#tell(to, { type: 'no-row', request, why }, false)
-    else if (!this.#tellPlace(to, key)) this.#waiting.set(to, key)
+    // Reporting a key as absent needs a leadership check, since a newer controller may have added it.
+    if (!isKnown && f === 'get') this.#send(to, { type: 'no-row', request }, true)
+    else if (why !== null) this.#send(to, { type: 'no-row', request, why }, false)
+    else if (!this.#sendDirectoryEntry(to, key)) this.#pendingLookups.set(to, key)
   }
 
-  /** False: the key has no place yet, or its group has not heard of it. */
-  #tellPlace(to: EndpointId, key: string): boolean {
-    const { map, fresh } = this.#kept
-    const part = partAt(map, key)
-    if (part === null || fresh.includes(part.id)) return false
-    this.#tell(to, { type: 'shard-map', map: { ...map, parts: [part] } }, false)
+  /** Returns false if the key has no shard yet, or its group has not opened that shard. */
+  #sendDirectoryEntry(to: EndpointId, key: string): boolean {
+    const { map, fresh } = this.#state
+    const shard = shardAt(map, key)
+    if (shard === null || fresh.includes(shard.id)) return false
+    this.#send(to, { type: 'shard-map', map: { ...map, parts: [shard] } }, false)
     return true
   }
 
-  /** New rows do not make a new version: that is for what was somewhere else before. */
-  #addRows(): void {
-    for (const [client, key] of this.#waiting) if (this.#tellPlace(client, key)) this.#waiting.delete(client)
-    const known = new Set(this.#kept.map.parts.map(({ id }) => id))
-    const map = withKeys(this.#kept.map, [...this.#waiting.values()].slice(0, MOST_NEW), this.#options.placement)
-    const fresh = map.parts.flatMap(({ id }) => (known.has(id) ? [] : [id]))
-    if (fresh.length > 0) this.#keep({ ...this.#kept, map, fresh })
-    // There is no room. Who asks again hears why.
-    else this.#waiting.clear()
+  /** Adding directory entries does not increase the map version, because no key changes its owner. */
+  #addDirectoryEntries(): void {
+    for (const [client, key] of this.#pendingLookups) if (this.#sendDirectoryEntry(client, key)) this.#pendingLookups.delete(client)
+    const existingIds = new Set(this.#state.map.parts.map(({ id }) => id))
+    const map = addDirectoryKeys(
+      this.#state.map,
+      [...this.#pendingLookups.values()].slice(0, MAX_NEW_KEYS_PER_COMMAND),
+      this.#options.placement,
+    )
+    const fresh = map.parts.flatMap(({ id }) => (existingIds.has(id) ? [] : [id]))
+    if (fresh.length > 0) this.#persist({ ...this.#state, map, fresh })
+    // The directory is full. Clients are told so when they retry.
+    else this.#pendingLookups.clear()
   }
 
-  // -- orders to the groups
+  // -- commands to the groups
 
   decide(): void {
-    if (this.#kept.map.version === 0 && this.#recovery === null) this.#create()
-    // What a group answers may lead to the next order at once.
+    if (this.#state.map.version === 0 && this.#recovery === null) this.#createInitialMap()
+    // Loop, because a group's reply may trigger the next command at once.
     do {
-      if (this.#kept.fresh.length === 0 && this.#waiting.size > 0) this.#addRows()
-      if (this.#kept.fresh.length > 0 && !this.#isOpening) this.#open()
-      this.#moving.goOn()
-    } while (this.#orders.run(this.#nowUs))
+      if (this.#state.fresh.length === 0 && this.#pendingLookups.size > 0) this.#addDirectoryEntries()
+      if (this.#state.fresh.length > 0 && !this.#isOpening) this.#openNewShards()
+      this.#migrator.advance()
+    } while (this.#commandSender.run(this.#nowUs))
   }
 
-  /** The first map. */
-  #create(): void {
-    const map = firstMap(this.#options.placement, this.#first)
-    this.#keep({ ...NOTHING_KEPT, map, fresh: map.parts.map(({ id }) => id) })
+  #createInitialMap(): void {
+    const map = initialShardMap(this.#options.placement, this.#initialGroups)
+    this.#persist({ ...EMPTY_CONTROLLER_STATE, map, fresh: map.parts.map(({ id }) => id) })
   }
 
-  /** Parts that nobody has had. Which are open needs no place on the disk: to open one again changes nothing. */
-  #open(): void {
-    const { map, fresh } = this.#kept
-    const parts = map.parts.filter(({ id }) => fresh.includes(id))
-    const groups = [...new Set(parts.map(({ group }) => group))]
+  /** Opens the shards that no group has owned yet. Completion need not be persisted, because opening is idempotent. */
+  #openNewShards(): void {
+    const { map, fresh } = this.#state
+    const shards = map.parts.filter(({ id }) => fresh.includes(id))
+    const groups = [...new Set(shards.map(({ group }) => group))]
     let open = 0
     const after = (): void => {
       open++
       if (open < groups.length) return
       this.#isOpening = false
-      this.#kept = { ...this.#kept, fresh: [] }
+      this.#state = { ...this.#state, fresh: [] }
     }
     this.#isOpening = true
     for (const group of groups) {
-      const [first, ...more] = parts.filter((part) => part.group === group)
+      const [first, ...more] = shards.filter((shard) => shard.group === group)
       if (first === undefined) continue
-      const order = { ...orderOf(first, map.version), more: more.map(({ id, from, to }) => ({ id, from, to })) }
-      this.#orders.give({ group, f: 'part-open', order, after, anew: after })
+      const command = { ...shardCommandFor(first, map.version), more: more.map(({ id, from, to }) => ({ id, from, to })) }
+      this.#commandSender.submit({ group, f: 'part-open', command, onDone: after, anew: after })
     }
   }
 
-  #keep(kept: Kept): void {
-    this.#kept = kept
-    this.#keeper.keep(writeKept(kept))
+  #persist(state: ShardControllerState): void {
+    this.#state = state
+    this.#host.persist(serializeControllerState(state))
   }
 
-  // -- what people ask
+  // -- changes of the map
 
-  #answer(client: EndpointId, ask: Change): void {
-    const { version } = this.#kept.map
-    const told = this.#kept.begun.includes(ask.request) ? this.#progress() : (this.#whyUnsure(ask) ?? this.#begin(ask))
-    this.#tell(client, { type: 'changed', request: ask.request, version, ...told }, true)
+  #onChangeRequest(client: EndpointId, change: MapChangeRequest): void {
+    const { version } = this.#state.map
+    const result = this.#state.begun.includes(change.request)
+      ? this.#progress()
+      : (this.#replyAfterDiskLoss(change) ?? this.#startChange(change))
+    this.#send(client, { type: 'changed', request: change.request, version, ...result }, true)
   }
 
-  /** With the version that the client knows: by that it is seen again that it asked before the disk was lost. */
-  #whyUnsure(ask: Change): Told | null {
-    const { version } = ask
+  /**
+   * Handles a request whose outcome a disk loss has made unknown. The reply echoes the client's map version, so that retries are still
+   * recognised as predating the loss.
+   */
+  #replyAfterDiskLoss(change: MapChangeRequest): MapChangeResult | null {
+    const { version } = change
     if (this.#recovery !== null) {
-      return { state: 'waiting', why: whyNoMap(this.#recovery.waitsFor), version, code: 'no-map' }
+      return { state: 'waiting', why: formatRecoveryWait(this.#recovery.waitsFor), version, code: 'no-map' }
     }
-    if (!isFromBefore(version, this.#kept.map.version) || whyNot(this.#kept, ask, this.#terms) === null) return null
-    // What was done already cannot be done again, and must not be called refused.
+    if (!predatesRecovery(version, this.#state.map.version) || validateMapChange(this.#state, change, this.#layout) === null) return null
+    // The change may be invalid only because it was already applied, so it must not be reported as refused.
     return { state: 'waiting', why: 'the controller lost its disk, and does not know whether this was done', version, code: 'map-lost' }
   }
 
-  #progress(): ChangeAnswer {
-    const { moves, reshape } = this.#kept
+  #progress(): ChangeProgress {
+    const { moves, reshape } = this.#state
     if (reshape !== null) return { state: 'waiting', why: `the group of ${reshape.id} has not answered yet` }
     return moves.length === 0 ? { state: 'done', why: '' } : { state: 'waiting', why: `${moves.length} parts still have to move` }
   }
 
-  #begin(ask: Change): ChangeAnswer {
-    const { map, fresh, moves, reshape, begun } = this.#kept
-    if (map.version === 0 || (fresh.length > 0 && !isDirectory(this.#options.placement)))
+  #startChange(change: MapChangeRequest): ChangeProgress {
+    const { map, fresh, moves, reshape, begun } = this.#state
+    if (map.version === 0 || (fresh.length > 0 && !isDirectoryPlacement(this.#options.placement)))
       return { state: 'waiting', why: 'the controller has not opened all parts yet' }
-    const why = whyNot(this.#kept, ask, this.#terms)
+    const why = validateMapChange(this.#state, change, this.#layout)
     if (why !== null) {
       reached(situations.changeRefused)
       return { state: 'refused', why }
     }
-    // One thing after the other: what a second one means depends on what the first one does.
+    // Changes run one at a time, because the plan for each depends on the result of the previous one.
     if (moves.length > 0 || reshape !== null) {
       reached(situations.changeQueued)
       return { state: 'waiting', why: 'other parts are moving' }
     }
-    if (ask.version !== map.version) return { state: 'ask-again', why: 'the map has changed' }
-    const kept = planned({ ...this.#kept, begun: [...begun.slice(1 - MOST_BEGUN), ask.request] }, ask, this.#terms)
-    if (kept.map.groups.length > map.groups.length) reached(situations.groupAdded)
-    if (kept.map.groups.length < map.groups.length) reached(situations.groupDrained)
-    this.#planned = kept.moves.length
-    if (this.#planned > 0) this.#keeper.emit('moves', { parts: this.#planned, first: kept.moves[0]?.[0], to: kept.moves[0]?.[1] })
-    this.#keep(kept)
+    if (change.version !== map.version) return { state: 'ask-again', why: 'the map has changed' }
+    const state = planMapChange(
+      { ...this.#state, begun: [...begun.slice(1 - MAX_REMEMBERED_REQUESTS), change.request] },
+      change,
+      this.#layout,
+    )
+    if (state.map.groups.length > map.groups.length) reached(situations.groupAdded)
+    if (state.map.groups.length < map.groups.length) reached(situations.groupDrained)
+    this.#plannedMoves = state.moves.length
+    if (this.#plannedMoves > 0) this.#host.emit('moves', { parts: this.#plannedMoves, first: state.moves[0]?.[0], to: state.moves[0]?.[1] })
+    this.#persist(state)
     return this.#progress()
   }
 }
 
-/** The map, and what still has to move: all controllers know that. */
-function toldOf({ map, moves }: Kept): Omit<ControllerStatus, 'role' | 'moved' | 'waitsFor'> {
+/** The status fields that come from the persistent state, which standbys have too. */
+function sharedStatusOf({ map, moves }: ShardControllerState): Omit<ShardControllerStatus, 'role' | 'moved' | 'waitsFor'> {
   const [first] = moves
   const moving = first === undefined ? null : `${first[0]} to ${first[1]}`
   return { version: map.version, map, moving, waiting: Math.max(0, moves.length - 1), moves }

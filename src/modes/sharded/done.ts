@@ -1,45 +1,45 @@
 /**
- * What clients did last in a part, so that a write that is asked again counts once. A client names its operations `c1.LIFE.NUMBER`, asks one after the
- * other, and counts them: so of one life only the newest is kept, and what comes after a newer one is late.
+ * A shard's deduplication table, which makes retried writes idempotent. Operation ids are `c1.INCARNATION.SEQUENCE`, and a client has one
+ * operation in flight at a time. So only the newest per client incarnation is kept, and a lower sequence number is stale.
  */
-import type { StoreAnswer } from '../led/state-machine.ts'
+import type { StoreResponse } from '../led/state-machine.ts'
 
-export interface Done {
+export interface CompletedOperation {
   readonly op: string
-  readonly answer: StoreAnswer
+  readonly answer: StoreResponse
 }
 
-const LATE: StoreAnswer = { status: 'late', value: null, why: 'its client has done other things since' }
+const STALE_REQUEST: StoreResponse = { status: 'late', value: null, why: 'its client has done other things since' }
 
-export class DoneOperations {
-  /** By the life of a client. */
-  readonly #newest: Map<string, Done>
+export class DeduplicationTable {
+  /** The newest completed operation of each client incarnation. */
+  readonly #newest: Map<string, CompletedOperation>
 
-  constructor(all: Iterable<Done> = []) {
+  constructor(entries: Iterable<CompletedOperation> = []) {
     this.#newest = new Map()
-    for (const done of all) this.add(done)
+    for (const completed of entries) this.add(completed)
   }
 
-  get all(): readonly Done[] {
+  get entries(): readonly CompletedOperation[] {
     return [...this.#newest.values()]
   }
 
-  /** Null: it has not been done here. */
-  answerTo(op: string): StoreAnswer | null {
-    const newest = this.#newest.get(lifeOf(op))
-    if (newest === undefined || numberOf(op) > numberOf(newest.op)) return null
-    return newest.op === op ? newest.answer : LATE
+  /** Returns null if the operation has not been applied in this shard. */
+  cachedResultOf(op: string): StoreResponse | null {
+    const newest = this.#newest.get(incarnationOf(op))
+    if (newest === undefined || sequenceOf(op) > sequenceOf(newest.op)) return null
+    return newest.op === op ? newest.answer : STALE_REQUEST
   }
 
-  add(done: Done): void {
-    if (this.answerTo(done.op) === null) this.#newest.set(lifeOf(done.op), done)
+  add(completed: CompletedOperation): void {
+    if (this.cachedResultOf(completed.op) === null) this.#newest.set(incarnationOf(completed.op), completed)
   }
 }
 
-function lifeOf(op: string): string {
+function incarnationOf(op: string): string {
   return op.slice(0, op.lastIndexOf('.'))
 }
 
-function numberOf(op: string): number {
+function sequenceOf(op: string): number {
   return Number(op.slice(op.lastIndexOf('.') + 1))
 }

@@ -1,11 +1,11 @@
-/** The words of sharded mode, in the order in which one would learn them. */
-import type { Term } from '../mode.ts'
+/** The glossary of sharded mode, in learning order. */
+import type { GlossaryEntry } from '../mode.ts'
 import { glossary as raftGlossary } from '../raft/glossary.ts'
 
-/** Each group runs Raft, so the row of a server has Raft's roles and columns. */
+/** Each group runs Raft, so a server's status row has Raft's roles and columns. */
 const RAFT_ROW = ['leader', 'follower', 'candidate', 'pre-candidate', 'learner', 'outsider', 'term', 'last', 'commit', 'applied', 'lag']
 
-export const glossary: readonly Term[] = [
+export const glossary: readonly GlossaryEntry[] = [
   { word: 'shard', means: 'a part of the keys that one group of servers has' },
   { word: 'group', means: 'servers that keep the same parts, on a Raft log of their own: g1 is n1 n2 n3' },
   { word: 'part', means: 'a stretch of places, p0 to p63 with slots; a key has its place by its hash or by its name' },

@@ -1,63 +1,63 @@
-/** What the controller keeps, and how that is written: as short as it can be, since a table of many keys is written anew with each change. */
+/** The shard controller's persistent state and its encoding, which is compact because a large directory is rewritten on every change. */
 import { isCount } from '../led/shapes.ts'
-import { isShardMap, NO_MAP, type PlacedPart, type ShardMap } from './shard-map.ts'
+import { type AssignedShard, EMPTY_SHARD_MAP, isShardMap, type ShardMap } from './shard-map.ts'
 
-export type Move = readonly [part: string, group: string]
+export type ShardMove = readonly [shard: string, group: string]
 
-/** A part that is cut in two, or takes in the next one. */
-export interface Reshape {
+/** A pending split of a shard, or its merge with the next one. */
+export interface ShardReshape {
   readonly f: 'part-split' | 'part-merge'
   readonly id: string
-  /** The part that comes, or goes. */
+  /** The shard that the split creates or the merge removes. */
   readonly next: string
-  /** Where `id` ends from then on. */
+  /** The new upper bound of the shard `id`. */
   readonly to: string | null
 }
 
-export interface Kept {
+export interface ShardControllerState {
   readonly map: ShardMap
-  /** Parts that their groups have not opened yet, as far as is known: to open one twice changes nothing. */
+  /** Shards that their groups may not have opened yet. Opening is idempotent. */
   readonly fresh: readonly string[]
-  /** Parts that are to go to another group, in this order. */
-  readonly moves: readonly Move[]
-  readonly reshape: Reshape | null
-  /** The newest orders that have begun, by the names that their clients gave them: each counts once, whoever decides by then. */
+  /** Pending migrations, in order. */
+  readonly moves: readonly ShardMove[]
+  readonly reshape: ShardReshape | null
+  /** Request ids of the most recently started changes, so that a retry is deduplicated even after a controller failover. */
   readonly begun: readonly string[]
 }
 
-export const NOTHING_KEPT: Kept = { map: NO_MAP, fresh: [], moves: [], reshape: null, begun: [] }
+export const EMPTY_CONTROLLER_STATE: ShardControllerState = { map: EMPTY_SHARD_MAP, fresh: [], moves: [], reshape: null, begun: [] }
 
-/** Where a part of one key ends. */
-export function behind(key: string): string {
+/** The smallest string greater than `key`: the upper bound of a single-key shard. */
+export function keySuccessor(key: string): string {
   return `${key}\0`
 }
 
-export type WrittenPart = readonly [id: string, group: string, from: string, to?: string | null]
+export type EncodedShard = readonly [id: string, group: string, from: string, to?: string | null]
 
-export function writePart({ id, group, from, to }: PlacedPart): WrittenPart {
-  return to === behind(from) ? [id, group, from] : [id, group, from, to]
+export function encodeShard({ id, group, from, to }: AssignedShard): EncodedShard {
+  return to === keySuccessor(from) ? [id, group, from] : [id, group, from, to]
 }
 
-export function readPart([id, group, from, to = behind(from)]: WrittenPart): PlacedPart {
+export function decodeShard([id, group, from, to = keySuccessor(from)]: EncodedShard): AssignedShard {
   return { id, from, to, group }
 }
 
-export function writeKept({ map, ...kept }: Kept): string {
-  return JSON.stringify({ ...kept, map: { ...map, parts: map.parts.map(writePart) } })
+export function serializeControllerState({ map, ...rest }: ShardControllerState): string {
+  return JSON.stringify({ ...rest, map: { ...map, parts: map.parts.map(encodeShard) } })
 }
 
-/** Earlier versions wrote a part as an object, and `isOpen` for all parts together. */
-interface Written extends Partial<Omit<Kept, 'map'>> {
-  readonly map: Omit<ShardMap, 'parts'> & { readonly parts: readonly (WrittenPart | PlacedPart)[] }
+/** Earlier versions stored each shard as an object, and one `isOpen` flag for all shards. */
+interface StoredControllerState extends Partial<Omit<ShardControllerState, 'map'>> {
+  readonly map: Omit<ShardMap, 'parts'> & { readonly parts: readonly (EncodedShard | AssignedShard)[] }
   readonly isOpen?: boolean
 }
 
-export function readKept(text: string | null): Kept {
-  const written = text === null ? null : (JSON.parse(text) as Written)
-  if (!isCount(written?.map?.version)) return NOTHING_KEPT
-  const { map, isOpen = true, ...kept } = written
-  const parts = map.parts.map((part): PlacedPart => ('id' in part ? part : readPart(part)))
+export function parseControllerState(text: string | null): ShardControllerState {
+  const stored = text === null ? null : (JSON.parse(text) as StoredControllerState)
+  if (!isCount(stored?.map?.version)) return EMPTY_CONTROLLER_STATE
+  const { map, isOpen = true, ...rest } = stored
+  const parts = map.parts.map((shard): AssignedShard => ('id' in shard ? shard : decodeShard(shard)))
   const fresh = isOpen ? [] : parts.map(({ id }) => id)
-  const read = { ...NOTHING_KEPT, fresh, ...kept, map: { ...map, parts } }
-  return isShardMap(read.map) ? read : NOTHING_KEPT
+  const state = { ...EMPTY_CONTROLLER_STATE, fresh, ...rest, map: { ...map, parts } }
+  return isShardMap(state.map) ? state : EMPTY_CONTROLLER_STATE
 }

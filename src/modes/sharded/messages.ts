@@ -1,17 +1,20 @@
-/** What clients ask of the controller. The groups are asked as Raft groups are (../led/messages.ts). */
-import type { ChangeAnswer } from '../led/messages.ts'
-import { isCount, messageParser, name, optional, type Shape, text } from '../led/shapes.ts'
+/** Messages between clients and the shard controller. Clients talk to the groups with the ordinary Raft client messages. */
+import type { ChangeProgress } from '../led/messages.ts'
+import { isCount, type MessageSchema, messageParser, nameField, optional, textField } from '../led/shapes.ts'
 import { isShardMap, type ShardMap } from './shard-map.ts'
 
-export const ORDERS = ['move', 'grow', 'drain', 'split', 'merge'] as const
-export type OrderName = (typeof ORDERS)[number]
+export const MAP_CHANGE_OPERATIONS = ['move', 'grow', 'drain', 'split', 'merge'] as const
+export type MapChangeOperation = (typeof MAP_CHANGE_OPERATIONS)[number]
 
-export type ToController =
-  /** Answered with the map if it is newer than this one. */
+export type ShardControllerRequest =
+  /** Requests the shard map, which is sent only if it is newer than `version`. */
   | { readonly type: 'map-wanted'; readonly version: number }
-  /** Of a directory, where nobody needs the whole map: where is this key? Unless the operation only reads, the key gets a place if it has none. */
+  /** Looks up one key under directory placement. A write assigns the key to a group if it has none. */
   | { readonly type: 'row-wanted'; readonly request: string; readonly key: string; readonly f: string }
-  /** `key`: a part or a group; `value`: where it goes, or where it is split. It begins only under the version that it names. */
+  /**
+   * Requests a change of the map, which starts only if `version` is current. `key` is a shard or a group, and `value` is the target group,
+   * the split point or the shard to merge with.
+   */
   | {
       readonly type: 'change'
       readonly request: string
@@ -22,28 +25,28 @@ export type ToController =
       readonly version: number
     }
 
-export type Change = Extract<ToController, { type: 'change' }>
+export type MapChangeRequest = Extract<ShardControllerRequest, { type: 'change' }>
 
-export type ToClient =
-  /** Of a directory: with the rows that were asked for. */
+export type ShardControllerReply =
+  /** The shard map; under directory placement, only the requested entry. */
   | { readonly type: 'shard-map'; readonly map: ShardMap }
-  /** Nobody has written this key yet; or why it gets no place. */
+  /** The key has never been written or, if `why` is set, cannot be added to the directory. */
   | { readonly type: 'no-row'; readonly request: string; readonly why?: string }
-  | (Told & { readonly type: 'changed'; readonly request: string })
+  | (MapChangeResult & { readonly type: 'changed'; readonly request: string })
 
-/** What became of a change. `code`: what to call it if its client has to go while it waits; `timeout` if left out. */
-export type Told = ChangeAnswer & { readonly version: number; readonly code?: string }
+/** The state of a requested change. `code` is the error code to report if the client times out while waiting (by default `timeout`). */
+export type MapChangeResult = ChangeProgress & { readonly version: number; readonly code?: string }
 
-const WANTED: Readonly<Record<ToController['type'], Shape>> = {
+const REQUEST_SCHEMAS: Readonly<Record<ShardControllerRequest['type'], MessageSchema>> = {
   'map-wanted': { version: isCount },
-  'row-wanted': { request: name, key: text, f: name },
-  change: { request: name, attempt: isCount, f: name, key: name, value: optional(name), version: isCount },
+  'row-wanted': { request: nameField, key: textField, f: nameField },
+  change: { request: nameField, attempt: isCount, f: nameField, key: nameField, value: optional(nameField), version: isCount },
 }
-const TOLD: Readonly<Record<ToClient['type'], Shape>> = {
+const REPLY_SCHEMAS: Readonly<Record<ShardControllerReply['type'], MessageSchema>> = {
   'shard-map': { map: isShardMap },
-  'no-row': { request: name, why: optional(text) },
-  changed: { request: name, state: name, why: text, version: isCount, code: optional(name) },
+  'no-row': { request: nameField, why: optional(textField) },
+  changed: { request: nameField, state: nameField, why: textField, version: isCount, code: optional(nameField) },
 }
 
-export const parseWanted = messageParser<ToController>(WANTED)
-export const parseTold = messageParser<ToClient>(TOLD)
+export const parseControllerRequest = messageParser<ShardControllerRequest>(REQUEST_SCHEMAS)
+export const parseControllerReply = messageParser<ShardControllerReply>(REPLY_SCHEMAS)

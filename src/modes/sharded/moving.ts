@@ -1,125 +1,125 @@
 /**
- * Parts on their way to other groups, and parts that are cut or joined: one after the other. Each step is an order to one group and may be repeated, so
- * whoever comes after a controller that died begins the move anew and finishes it.
+ * Carries out shard migrations (freeze, copy, drop), splits and merges, one at a time. Each step is an idempotent command to one group, so
+ * a new controller can restart an interrupted migration from the beginning.
  */
 import { reached } from '../../machine/situations.ts'
-import { reshaped } from './changes.ts'
-import type { Kept, Reshape } from './kept.ts'
-import type { Orders, Step } from './orders.ts'
-import type { Order } from './owned-parts.ts'
-import type { PlacedPart } from './shard-map.ts'
+import { applyReshape } from './changes.ts'
+import type { ShardControllerState, ShardReshape } from './kept.ts'
+import type { GroupCommandSender, GroupCommandStep } from './orders.ts'
+import type { ShardCommand } from './owned-parts.ts'
+import type { AssignedShard } from './shard-map.ts'
 import { situations } from './situations.ts'
 
-interface MovingOptions {
-  readonly orders: Orders
-  /** What the controller knows now. */
-  kept(): Kept
-  keep(kept: Kept): void
-  /** Nothing has to move any more. */
-  arrived(): void
+interface ShardMigratorOptions {
+  readonly commandSender: GroupCommandSender
+  state(): ShardControllerState
+  persist(state: ShardControllerState): void
+  onAllMoved(): void
 }
 
-export class Moving {
-  readonly #options: MovingOptions
+export class ShardMigrator {
+  readonly #options: ShardMigratorOptions
   #isBusy = false
-  /** Keys of the part that is on its way. */
-  #carried = 0
-  /** Keys that went to another group since this process began. */
-  moved = 0
+  #keysInShard = 0
+  movedKeys = 0
 
-  constructor(options: MovingOptions) {
+  constructor(options: ShardMigratorOptions) {
     this.#options = options
   }
 
-  /** What is under way leads to nothing more. */
-  forget(): void {
+  /** Abandons the operation in progress, so that `advance` starts it again. */
+  reset(): void {
     this.#isBusy = false
   }
 
-  /** Begins the next move, or the cut or join that comes first. */
-  goOn(): void {
+  /** Starts the pending split or merge, or else the next migration. */
+  advance(): void {
     if (this.#isBusy) return
-    const { map, fresh, moves, reshape } = this.#options.kept()
+    const { map, fresh, moves, reshape } = this.#options.state()
     const [next] = moves
     if (reshape !== null) this.#reshape(reshape)
     if (reshape !== null || next === undefined || fresh.includes(next[0])) return
     const [id, to] = next
-    const part = map.parts.find((one) => one.id === id)
-    if (part === undefined || part.group === to) {
-      this.#keep({ moves: moves.slice(1) })
+    const shard = map.parts.find((candidate) => candidate.id === id)
+    if (shard === undefined || shard.group === to) {
+      this.#persist({ moves: moves.slice(1) })
       return
     }
     this.#isBusy = true
     reached(situations.moveBegun)
-    const order = orderOf(part, map.version + 1)
+    const command = shardCommandFor(shard, map.version + 1)
     const copy = (keys: string | null): void => {
-      this.#carried = Number(keys ?? 0)
-      this.#copy(part, to, order, 0)
+      this.#keysInShard = Number(keys ?? 0)
+      this.#copy(shard, to, command, 0)
     }
-    this.#order({ group: part.group, f: 'part-freeze', order, after: copy })
+    this.#sendCommand({ group: shard.group, f: 'part-freeze', command, onDone: copy })
   }
 
-  #keep(changes: Partial<Kept>): void {
-    this.#options.keep({ ...this.#options.kept(), ...changes })
+  #persist(changes: Partial<ShardControllerState>): void {
+    this.#options.persist({ ...this.#options.state(), ...changes })
   }
 
-  #order(step: Omit<Step, 'anew'>): void {
-    this.#options.orders.give({ ...step, anew: () => this.forget() })
+  #sendCommand(step: Omit<GroupCommandStep, 'anew'>): void {
+    this.#options.commandSender.submit({ ...step, anew: () => this.reset() })
   }
 
-  /** Piece by piece. A part that is gone has been given already. */
-  #copy(part: PlacedPart, to: string, order: Order, at: number): void {
+  /** Copies a shard chunk by chunk. If the source group has dropped the shard, the copy was already completed. */
+  #copy(shard: AssignedShard, to: string, command: ShardCommand, at: number): void {
     const after = (value: string | null): void => {
       if (value === null) {
         reached(situations.movedAlready)
-        this.#finish(part, to)
+        this.#finish(shard, to)
         return
       }
       const { text, length } = JSON.parse(value) as { readonly text: string; readonly length: number }
-      const given = (done: string | null): void => {
+      const onInstalled = (done: string | null): void => {
         const upTo = Number(done ?? 0)
-        if (upTo < length) this.#copy(part, to, order, upTo)
-        else this.#drop(part, to, order)
+        if (upTo < length) this.#copy(shard, to, command, upTo)
+        else this.#drop(shard, to, command)
       }
-      this.#order({ group: to, f: 'part-give', order: { ...order, at, text, length }, after: given })
+      this.#sendCommand({ group: to, f: 'part-give', command: { ...command, at, text, length }, onDone: onInstalled })
     }
-    this.#order({ group: part.group, f: 'part-take', order: { ...order, at }, after })
+    this.#sendCommand({ group: shard.group, f: 'part-take', command: { ...command, at }, onDone: after })
   }
 
-  #drop(part: PlacedPart, to: string, order: Order): void {
+  #drop(shard: AssignedShard, to: string, command: ShardCommand): void {
     const after = (): void => {
-      this.moved += this.#carried
-      this.#finish(part, to)
+      this.movedKeys += this.#keysInShard
+      this.#finish(shard, to)
     }
-    this.#order({ group: part.group, f: 'part-drop', order, after })
+    this.#sendCommand({ group: shard.group, f: 'part-drop', command, onDone: after })
   }
 
-  #finish({ id }: PlacedPart, group: string): void {
-    const { map, moves } = this.#options.kept()
-    const parts = map.parts.map((part) => (part.id === id ? { ...part, group } : part))
-    const left = moves.filter(([part]) => part !== id)
+  #finish({ id }: AssignedShard, group: string): void {
+    const { map, moves } = this.#options.state()
+    const shards = map.parts.map((shard) => (shard.id === id ? { ...shard, group } : shard))
+    const remaining = moves.filter(([shard]) => shard !== id)
     this.#isBusy = false
-    this.#keep({ map: { ...map, version: map.version + 1, parts }, moves: left })
-    if (left.length === 0) this.#options.arrived()
+    this.#persist({ map: { ...map, version: map.version + 1, parts: shards }, moves: remaining })
+    if (remaining.length === 0) this.#options.onAllMoved()
   }
 
-  /** All of it stays in its group, which has to know where parts begin and end before any of them moves. */
-  #reshape(reshape: Reshape): void {
-    const { map } = this.#options.kept()
-    const part = map.parts.find(({ id }) => id === reshape.id)
-    if (part === undefined) return
+  /** Tells the owning group of a split or merge. No data moves, but the group must know the new bounds before either shard migrates. */
+  #reshape(reshape: ShardReshape): void {
+    const { map } = this.#options.state()
+    const shard = map.parts.find(({ id }) => id === reshape.id)
+    if (shard === undefined) return
     reached(situations.reshapeBegun)
     const version = map.version + 1
     this.#isBusy = true
     const after = (): void => {
       this.#isBusy = false
-      this.#keep({ map: { ...map, version, parts: reshaped(map.parts, reshape) }, reshape: null })
+      this.#persist({ map: { ...map, version, parts: applyReshape(map.parts, reshape) }, reshape: null })
     }
-    const order = { ...orderOf(part, version), next: reshape.next, ...(reshape.f === 'part-split' && { place: reshape.to ?? '' }) }
-    this.#order({ group: part.group, f: reshape.f, order, after })
+    const command = {
+      ...shardCommandFor(shard, version),
+      next: reshape.next,
+      ...(reshape.f === 'part-split' && { place: reshape.to ?? '' }),
+    }
+    this.#sendCommand({ group: shard.group, f: reshape.f, command, onDone: after })
   }
 }
 
-export function orderOf({ id, from, to }: PlacedPart, version: number): Order {
+export function shardCommandFor({ id, from, to }: AssignedShard, version: number): ShardCommand {
   return { id, from, to, version }
 }

@@ -1,26 +1,28 @@
-/** What the controller wants of the groups: each order is a write to the log of one group, and is repeated until the group has answered. */
+/**
+ * Sends the controller's commands to the groups. Each command is a write to one group's Raft log, and is retried until the group replies.
+ */
 import type { EndpointId, Message, OperationResult } from '../../machine/contract.ts'
 import type { Random } from '../../machine/random.ts'
 import { SECOND } from '../../machine/time.ts'
-import { SubClient } from '../led/sub-client.ts'
+import { EmbeddedClient } from '../led/sub-client.ts'
 import type { Settings } from '../mode.ts'
 import { RaftClient } from '../raft/client.ts'
-import { ALWAYS_ONCE } from '../rpc.ts'
-import type { Order } from './owned-parts.ts'
+import { AT_MOST_ONCE_SETTINGS } from '../rpc.ts'
+import type { ShardCommand } from './owned-parts.ts'
 
-const ORDER_TIMEOUT_US = 5 * SECOND
+const COMMAND_TIMEOUT_US = 5 * SECOND
 
-/** One order to a group, and what comes after it. */
-export interface Step {
+/** One command to a group, with its callbacks. */
+export interface GroupCommandStep {
   readonly group: string
   readonly f: string
-  readonly order: Order
-  after(value: string | null): void
-  /** Somebody else has gone on, or the group has not heard of the step before. */
+  readonly command: ShardCommand
+  onDone(value: string | null): void
+  /** Called if the group has seen a newer map version, or has not applied the previous step. */
   anew(): void
 }
 
-interface OrdersOptions {
+interface GroupCommandSenderOptions {
   readonly id: EndpointId
   readonly groups: ReadonlyMap<string, readonly EndpointId[]>
   readonly settings: Settings
@@ -28,29 +30,28 @@ interface OrdersOptions {
   send(to: EndpointId, message: Message): void
 }
 
-export class Orders {
-  #groups: OrdersOptions['groups']
-  #clients: Map<string, SubClient>
-  readonly #newClient: (nodes: readonly EndpointId[]) => SubClient
-  readonly #send: OrdersOptions['send']
-  /** By operation. */
-  readonly #steps = new Map<number, Step>()
+export class GroupCommandSender {
+  #groups: GroupCommandSenderOptions['groups']
+  #clients: Map<string, EmbeddedClient>
+  readonly #newClient: (nodes: readonly EndpointId[]) => EmbeddedClient
+  readonly #send: GroupCommandSenderOptions['send']
+  readonly #steps = new Map<number, GroupCommandStep>()
   #operations = 0
 
-  constructor({ id, groups, settings: given, random, send }: OrdersOptions) {
-    const settings = { ...given, ...ALWAYS_ONCE }
-    this.#newClient = (nodes) => new SubClient(new RaftClient({ id, nodes, settings, random }), 1)
+  constructor({ id, groups, settings: given, random, send }: GroupCommandSenderOptions) {
+    const settings = { ...given, ...AT_MOST_ONCE_SETTINGS }
+    this.#newClient = (nodes) => new EmbeddedClient(new RaftClient({ id, nodes, settings, random }), 1)
     this.#groups = groups
     this.#clients = this.#newClients()
     this.#send = send
   }
 
-  #newClients(): Map<string, SubClient> {
+  #newClients(): Map<string, EmbeddedClient> {
     return new Map([...this.#groups].map(([group, nodes]) => [group, this.#newClient(nodes)]))
   }
 
   /** Makes a group reachable that was added after the controller started. */
-  meet(group: string, nodes: readonly EndpointId[]): void {
+  addGroup(group: string, nodes: readonly EndpointId[]): void {
     if (this.#groups.has(group)) return
     this.#groups = new Map([...this.#groups, [group, nodes]])
     this.#clients.set(group, this.#newClient(nodes))
@@ -60,44 +61,47 @@ export class Orders {
     return Math.min(...[...this.#clients.values()].map((client) => client.deadlineUs))
   }
 
-  /** What is under way may still happen, and leads to nothing more. What waits for its turn must not begin later, when others have decided since. */
-  forget(): void {
+  /**
+   * Drops all callbacks and queued commands. A command in flight may still take effect, but a queued one must not start after another
+   * controller has been active.
+   */
+  reset(): void {
     this.#steps.clear()
     if (this.#operations > 0) this.#clients = this.#newClients()
   }
 
-  give(step: Step): void {
+  submit(step: GroupCommandStep): void {
     const id = ++this.#operations
     this.#steps.set(id, step)
-    const value = JSON.stringify(step.order)
-    this.#clients.get(step.group)?.invoke({ id, f: step.f, key: step.order.id, value, timeoutUs: ORDER_TIMEOUT_US })
+    const value = JSON.stringify(step.command)
+    this.#clients.get(step.group)?.invoke({ id, f: step.f, key: step.command.id, value, timeoutUs: COMMAND_TIMEOUT_US })
   }
 
-  hear(group: string, from: EndpointId, raw: unknown): void {
-    this.#clients.get(group)?.hear(from, raw)
+  receive(group: string, from: EndpointId, raw: unknown): void {
+    this.#clients.get(group)?.receive(from, raw)
   }
 
-  /** True if an order has ended. */
+  /** Steps the Raft clients of the groups. Returns true if a command has finished. */
   run(nowUs: number): boolean {
-    let isNews = false
+    let hasProgress = false
     for (const client of this.#clients.values()) {
       const output = client.step(nowUs)
       for (const { to, message } of output?.send ?? []) this.#send(to, message as Message)
       for (const result of output?.results ?? []) {
-        this.#end(result)
-        isNews = true
+        this.#onResult(result)
+        hasProgress = true
       }
     }
-    return isNews
+    return hasProgress
   }
 
-  #end({ id, outcome, code, value = null }: OperationResult): void {
+  #onResult({ id, outcome, code, value = null }: OperationResult): void {
     const step = this.#steps.get(id)
     this.#steps.delete(id)
     if (step === undefined) return
-    // Who dropped it had given it away: the move is nearly over.
-    if (outcome === 'ok' || code === 'gone') step.after(outcome === 'ok' ? value : null)
+    // `gone` means that the group has already handed over and dropped the shard, so the migration is nearly complete.
+    if (outcome === 'ok' || code === 'gone') step.onDone(outcome === 'ok' ? value : null)
     else if (code === 'old-map' || code === 'not-frozen') step.anew()
-    else this.give(step)
+    else this.submit(step)
   }
 }

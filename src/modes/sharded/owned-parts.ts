@@ -1,284 +1,292 @@
 /**
- * The parts that a group has, as a store on its log: every node of the group knows at the same entry what is theirs. A part that moves is frozen
- * here, taken piece by piece, given to the other group piece by piece, opened there, and dropped here. Each step names the version of the map that
- * wants it; what comes late, under an older one, is refused.
+ * The shards that a group owns, as a state machine on its Raft log, so that all its servers agree on ownership at every entry. A migrating
+ * shard is frozen at the source, copied in chunks, opened at the target, and dropped at the source. Each command carries a map version, and
+ * one with an older version is refused (fencing).
  *
- * With the keys goes what each client did there last: a write that it repeats, at whatever group, counts once.
+ * A shard's deduplication table migrates with its keys, so that a write retried at another group is applied only once.
  */
-import type { Facts } from '../../machine/contract.ts'
+import type { ResultFacts } from '../../machine/contract.ts'
 import { PROBE_KEY } from '../../machine/ids.ts'
-import type { Change, KeyOwner, Row, StoreAnswer } from '../led/state-machine.ts'
-import type { Keys } from '../led/stores/keys.ts'
-import { type Done, DoneOperations } from './done.ts'
-import { writePart } from './kept.ts'
-import { holds, type Part, type Placement, partWith, placeOf } from './placement.ts'
-import type { Claimed } from './recovery.ts'
+import type { ShardOwner, SnapshotRow, StoreCommand, StoreResponse } from '../led/state-machine.ts'
+import type { KvStore } from '../led/stores/keys.ts'
+import { type CompletedOperation, DeduplicationTable } from './done.ts'
+import { encodeShard } from './kept.ts'
+import { findShard, keyPosition, type Placement, type Shard, shardContains } from './placement.ts'
+import type { ClaimReply } from './recovery.ts'
 
-/** `coming`: pieces of it arrive. */
-export type Standing = 'open' | 'frozen' | 'coming'
+/** `open` shards are served, `frozen` ones are migrating away, and `coming` ones are still being received. */
+export type ShardState = 'open' | 'frozen' | 'coming'
 
-/** A part as its group has it. */
-export interface Holding extends Part {
+export interface HeldShard extends Shard {
   readonly version: number
-  readonly standing: Standing
-  /** What has come of it so far, as text. */
+  readonly standing: ShardState
+  /** The serialized data received so far of an incoming shard. */
   readonly pieces: string
 }
 
-interface OwnedPart extends Holding {
-  readonly done: DoneOperations
+interface OwnedShard extends HeldShard {
+  readonly done: DeduplicationTable
 }
 
-/** What the controller says with each step. */
-export interface Order extends Part {
+/** The arguments of a controller's command to a group. */
+export interface ShardCommand extends Shard {
   readonly version: number
-  /** take, give: where the piece begins. */
+  /** The chunk's offset, for `part-take` and `part-give`. */
   readonly at?: number
   readonly text?: string
-  /** give: how long the whole text is. */
+  /** The length of the whole serialized shard, for `part-give`. */
   readonly length?: number
-  /** split: the first place of the new part, and its name. merge: the name of the part that goes. */
+  /** The first position of a split's new shard, whose id is `next`. In a merge, `next` is the shard that is absorbed. */
   readonly place?: string
   readonly next?: string
-  /** open: the other parts that the group has from the start. */
-  readonly more?: readonly Part[]
-  /** claim: the life of the controller that makes it. */
+  /** Further shards to open, for `part-open`. */
+  readonly more?: readonly Shard[]
+  /** The claiming controller's incarnation token, for `part-claim`. */
   readonly by?: string
 }
 
-/** As text it takes three times as many bytes at most, and a value has 64 kB. */
-export const PIECE_LENGTH = 10_000
-const OK: StoreAnswer = { status: 'ok', value: null }
+/** An encoded chunk takes at most three bytes per character, and must fit in a value of 64 kB. */
+export const MIGRATION_CHUNK_CHARACTERS = 10_000
+const OK: StoreResponse = { status: 'ok', value: null }
 
-export class OwnedParts implements KeyOwner {
-  readonly #keys: Keys
+export class ShardStateMachine implements ShardOwner {
+  readonly #keys: KvStore
   readonly #placement: Placement
   readonly #bug: string
-  readonly #parts = new Map<string, OwnedPart>()
-  /** Those that the group serves, in their order; null: not known since the last change of the parts. */
-  #served: readonly OwnedPart[] | null = null
-  /** The newest version under which each part was dropped here: an order from before must not bring it back. */
-  readonly #dropped = new Map<string, number>()
-  /** The last controller that lost its disk and asked what is here: what was ordered before that is void. */
+  readonly #shards = new Map<string, OwnedShard>()
+  /** Sorted cache of the shards that the group serves; null after any change of the shards. */
+  #servedShards: readonly OwnedShard[] | null = null
+  /** The map version at which each shard was last dropped, so that an older command cannot bring it back. */
+  readonly #droppedVersions = new Map<string, number>()
+  /** The latest claim by a recovering controller. Commands with a lower version are refused. */
   #claim = { version: 0, by: '' }
-  /** The text of a frozen part, which does not change. */
-  #packed: { readonly name: string; readonly text: string } | null = null
+  /** Cache of a frozen shard's serialized form, which cannot change. */
+  #serializedShard: { readonly name: string; readonly text: string } | null = null
 
-  constructor(keys: Keys, placement: Placement, bug: string) {
+  constructor(keys: KvStore, placement: Placement, bug: string) {
     this.#keys = keys
     this.#placement = placement
     this.#bug = bug
   }
 
-  // -- the keys
+  // -- client operations
 
-  instead(change: Change): StoreAnswer | null {
-    const part = this.#partOf(change.key)
-    if (part === null) return this.#elsewhere(change.key)
-    return change.op === undefined ? null : part.done.answerTo(change.op)
+  intercept(change: StoreCommand): StoreResponse | null {
+    const shard = this.#servedShardOf(change.key)
+    if (shard === null) return this.#movedReply(change.key)
+    return change.op === undefined ? null : shard.done.cachedResultOf(change.op)
   }
 
-  ran({ key, op }: Change, answer: StoreAnswer): void {
-    if (op !== undefined) this.#partOf(key)?.done.add({ op, answer })
+  recordApplied({ key, op }: StoreCommand, answer: StoreResponse): void {
+    if (op !== undefined) this.#servedShardOf(key)?.done.add({ op, answer })
   }
 
-  lacks(key: string): StoreAnswer | null {
-    // Whoever asks this wants to know whether the group serves at all.
+  interceptRead(key: string): StoreResponse | null {
+    // The health probe only asks whether the group is serving, so its key needs no shard.
     if (key === PROBE_KEY) return null
-    return this.#partOf(key) === null ? this.#elsewhere(key) : null
+    return this.#servedShardOf(key) === null ? this.#movedReply(key) : null
   }
 
-  /** The part that this group has open and that holds the key. */
-  #partOf(key: string): OwnedPart | null {
-    this.#served ??= [...this.#parts.values()]
+  #servedShardOf(key: string): OwnedShard | null {
+    this.#servedShards ??= [...this.#shards.values()]
       .filter(({ standing }) => standing === 'open' || (standing === 'frozen' && this.#bug === 'serve-while-frozen'))
       .sort((a, b) => (a.from < b.from ? -1 : 1))
-    return partWith(this.#served, placeOf(key, this.#placement))
+    return findShard(this.#servedShards, keyPosition(key, this.#placement))
   }
 
-  #elsewhere(key: string): StoreAnswer {
+  #movedReply(key: string): StoreResponse {
     return { status: 'moved', value: null, why: `this group does not have the part of ${key}` }
   }
 
-  // -- the orders of the controller
+  // -- controller commands
 
-  apply({ f, key, value }: Change): StoreAnswer {
-    const order = JSON.parse(String(value)) as Order
-    if (f === 'part-claim') return { status: 'ok', value: JSON.stringify(this.#claimed(order)) }
-    const known = this.#parts.get(key)
-    const newest = Math.max(known?.version ?? 0, this.#dropped.get(key) ?? 0, this.#claim.version)
-    if (order.version < newest && this.#bug !== 'accept-old-map') return { status: 'old-map', value: String(newest) }
-    this.#served = null
+  apply({ f, key, value }: StoreCommand): StoreResponse {
+    const command = JSON.parse(String(value)) as ShardCommand
+    if (f === 'part-claim') return { status: 'ok', value: JSON.stringify(this.#applyClaim(command)) }
+    const existing = this.#shards.get(key)
+    const newest = Math.max(existing?.version ?? 0, this.#droppedVersions.get(key) ?? 0, this.#claim.version)
+    if (command.version < newest && this.#bug !== 'accept-old-map') return { status: 'old-map', value: String(newest) }
+    this.#servedShards = null
     switch (f) {
       case 'part-open':
-        return this.#open(order)
+        return this.#open(command)
       case 'part-freeze':
-        return this.#freeze(order, known)
+        return this.#freeze(command, existing)
       case 'part-take':
-        return this.#take(order, known)
+        return this.#readChunk(command, existing)
       case 'part-give':
-        return this.#give(order, known)
+        return this.#installChunk(command, existing)
       case 'part-split':
-        return this.#split(order, known)
+        return this.#split(command, existing)
       case 'part-merge':
-        return this.#merge(order, known)
+        return this.#merge(command, existing)
       case 'part-thaw':
-        return this.#thaw(order, known)
+        return this.#unfreeze(command, existing)
       default:
-        return this.#drop(order, known)
+        return this.#drop(command, existing)
     }
   }
 
-  /** Only at the very beginning: parts that no group has yet. */
-  #open(order: Order): StoreAnswer {
-    const { version } = order
-    for (const { id, from, to } of [order, ...(order.more ?? [])]) {
-      const isLate = version < (this.#dropped.get(id) ?? 0) && this.#bug !== 'accept-old-map'
-      if (!this.#parts.has(id) && !isLate)
-        this.#parts.set(id, { id, from, to, version, standing: 'open', done: new DoneOperations(), pieces: '' })
+  /** Creates empty shards that no group has owned before. */
+  #open(command: ShardCommand): StoreResponse {
+    const { version } = command
+    for (const { id, from, to } of [command, ...(command.more ?? [])]) {
+      const isLate = version < (this.#droppedVersions.get(id) ?? 0) && this.#bug !== 'accept-old-map'
+      if (!this.#shards.has(id) && !isLate)
+        this.#shards.set(id, { id, from, to, version, standing: 'open', done: new DeduplicationTable(), pieces: '' })
     }
     return OK
   }
 
-  /** Answers how many keys it has, however often it is asked: once they are dropped nobody can count them. */
-  #freeze({ id, version }: Order, known: OwnedPart | undefined): StoreAnswer {
-    if (known === undefined) return { status: 'gone', value: null }
-    if (known.standing === 'open') this.#parts.set(id, { ...known, version, standing: 'frozen' })
-    return { status: 'ok', value: String(this.#rowsOf(known).length) }
+  /** Returns the shard's key count, also on a retry, because the keys cannot be counted once they are dropped. */
+  #freeze({ id, version }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
+    if (existing === undefined) return { status: 'gone', value: null }
+    if (existing.standing === 'open') this.#shards.set(id, { ...existing, version, standing: 'frozen' })
+    return { status: 'ok', value: String(this.#rowsOf(existing).length) }
   }
 
-  #take({ id, version, at = 0 }: Order, known: OwnedPart | undefined): StoreAnswer {
-    if (known === undefined) return { status: 'gone', value: null }
-    if (known.standing === 'open') return { status: 'not-frozen', value: null }
+  #readChunk({ id, version, at = 0 }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
+    if (existing === undefined) return { status: 'gone', value: null }
+    if (existing.standing === 'open') return { status: 'not-frozen', value: null }
     const name = `${id} ${version}`
-    if (this.#packed?.name !== name) this.#packed = { name, text: this.#pack(known) }
-    const { text } = this.#packed
-    return { status: 'ok', value: JSON.stringify({ text: text.slice(at, at + PIECE_LENGTH), length: text.length }) }
+    if (this.#serializedShard?.name !== name) this.#serializedShard = { name, text: this.#serialize(existing) }
+    const { text } = this.#serializedShard
+    return { status: 'ok', value: JSON.stringify({ text: text.slice(at, at + MIGRATION_CHUNK_CHARACTERS), length: text.length }) }
   }
 
-  #pack(part: OwnedPart): string {
-    const done = this.#bug === 'sessions-stay-behind' ? [] : part.done.all
-    return JSON.stringify({ rows: this.#rowsOf(part), done: done.map((one) => ['', one]) })
+  #serialize(shard: OwnedShard): string {
+    const done = this.#bug === 'sessions-stay-behind' ? [] : shard.done.entries
+    return JSON.stringify({ rows: this.#rowsOf(shard), done: done.map((entry) => ['', entry]) })
   }
 
-  #rowsOf(part: OwnedPart): readonly (readonly [string, string])[] {
-    return this.#keys.rowsOf((key) => holds(part, placeOf(key, this.#placement)))
+  #rowsOf(shard: OwnedShard): readonly (readonly [string, string])[] {
+    return this.#keys.rowsOf((key) => shardContains(shard, keyPosition(key, this.#placement)))
   }
 
-  /** Pieces count in their order. Once all are here the part is open; a step that is repeated changes nothing. */
-  #give({ id, from, to, version, at = 0, text = '', length = 0 }: Order, known: OwnedPart | undefined): StoreAnswer {
-    const isOpen = known?.standing === 'open' && known.version === version
+  /** Appends a chunk if it is the next in order, and opens the shard once it is complete. A duplicate changes nothing. */
+  #installChunk({ id, from, to, version, at = 0, text = '', length = 0 }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
+    const isOpen = existing?.standing === 'open' && existing.version === version
     if (isOpen && this.#bug !== 'install-twice') return { status: 'ok', value: String(length) }
-    const pieces = known?.standing === 'coming' && known.version === version ? known.pieces : ''
+    const pieces = existing?.standing === 'coming' && existing.version === version ? existing.pieces : ''
     const all = at === pieces.length ? pieces + text : pieces
-    const coming = { id, from, to, version, standing: 'coming', done: new DoneOperations(), pieces: all } as const
+    const coming = { id, from, to, version, standing: 'coming', done: new DeduplicationTable(), pieces: all } as const
     if (all.length < length) {
-      this.#parts.set(id, coming)
+      this.#shards.set(id, coming)
       return { status: 'ok', value: String(all.length) }
     }
-    const { rows, done } = JSON.parse(all) as { rows: [string, string][]; done: [string, Done][] }
-    this.#keys.take(rows)
-    this.#parts.set(id, { ...coming, standing: 'open', done: new DoneOperations(done.map(([, one]) => one)), pieces: '' })
+    const { rows, done } = JSON.parse(all) as { rows: [string, string][]; done: [string, CompletedOperation][] }
+    this.#keys.insertRows(rows)
+    this.#shards.set(id, { ...coming, standing: 'open', done: new DeduplicationTable(done.map(([, entry]) => entry)), pieces: '' })
     return { status: 'ok', value: String(length) }
   }
 
-  #drop({ id, version }: Order, known: OwnedPart | undefined): StoreAnswer {
-    if (known === undefined) return OK
-    this.#keys.drop(this.#rowsOf(known).map(([key]) => key))
-    this.#parts.delete(id)
-    this.#dropped.set(id, version)
-    this.#packed = null
+  #drop({ id, version }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
+    if (existing === undefined) return OK
+    this.#keys.deleteKeys(this.#rowsOf(existing).map(([key]) => key))
+    this.#shards.delete(id)
+    this.#droppedVersions.set(id, version)
+    this.#serializedShard = null
     return OK
   }
 
-  /** A repeated split is known by its version. The new half proves nothing: it may have moved away since. */
-  #split({ id, version, place = '', next = '' }: Order, known: OwnedPart | undefined): StoreAnswer {
-    if (known === undefined) return { status: 'gone', value: null }
-    if (known.version === version) return OK
-    this.#parts.set(id, { ...known, version, to: place })
-    this.#parts.set(next, { ...known, id: next, version, from: place, done: new DoneOperations(known.done.all) })
+  /** A duplicate split is recognised by its version. The new shard's presence proves nothing, as it may have migrated since. */
+  #split({ id, version, place = '', next = '' }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
+    if (existing === undefined) return { status: 'gone', value: null }
+    if (existing.version === version) return OK
+    this.#shards.set(id, { ...existing, version, to: place })
+    this.#shards.set(next, { ...existing, id: next, version, from: place, done: new DeduplicationTable(existing.done.entries) })
     return OK
   }
 
-  /** A repeated merge is known by its version too, since a later split may have given the name `next` to another part. */
-  #merge({ id, version, next = '' }: Order, known: OwnedPart | undefined): StoreAnswer {
-    const other = this.#parts.get(next)
-    if (known === undefined || known.version === version || other === undefined) return OK
-    this.#parts.set(id, { ...known, version, to: other.to, done: new DoneOperations([...known.done.all, ...other.done.all]) })
-    this.#parts.delete(next)
-    this.#dropped.set(next, version)
+  /** A duplicate merge is recognised by its version, since a later split may have reused the id `next`. */
+  #merge({ id, version, next = '' }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
+    const other = this.#shards.get(next)
+    if (existing === undefined || existing.version === version || other === undefined) return OK
+    this.#shards.set(id, {
+      ...existing,
+      version,
+      to: other.to,
+      done: new DeduplicationTable([...existing.done.entries, ...other.done.entries]),
+    })
+    this.#shards.delete(next)
+    this.#droppedVersions.set(next, version)
     return OK
   }
 
-  // -- for a controller that lost its disk (recovery.ts)
+  // -- recovery of a lost shard map (map-recovery.ts)
 
-  /** All that the group has. What it serves goes on. */
-  #claimed({ version, by = '' }: Order): Claimed {
+  /** Fences out earlier controllers and lists the group's shards. Open shards continue to be served. */
+  #applyClaim({ version, by = '' }: ShardCommand): ClaimReply {
     const isRepeated = version === this.#claim.version && by === this.#claim.by
-    const versions = [...this.#parts.values()].map((part) => part.version)
-    const newest = Math.max(this.#claim.version, ...versions, ...this.#dropped.values())
+    const versions = [...this.#shards.values()].map((shard) => shard.version)
+    const newest = Math.max(this.#claim.version, ...versions, ...this.#droppedVersions.values())
     if (version <= newest && !isRepeated) return { newest }
     this.#claim = { version, by }
-    const all = [...this.#parts.values()]
-    const those = (wanted: Standing) =>
-      all.flatMap(({ id, from, to, standing }) => (standing === wanted ? [writePart({ id, from, to, group: '' })] : []))
-    return { open: those('open'), frozen: those('frozen'), coming: those('coming') }
+    const all = [...this.#shards.values()]
+    const shardsInState = (wanted: ShardState) =>
+      all.flatMap(({ id, from, to, standing }) => (standing === wanted ? [encodeShard({ id, from, to, group: '' })] : []))
+    return { open: shardsInState('open'), frozen: shardsInState('frozen'), coming: shardsInState('coming') }
   }
 
-  /** It does not move after all. */
-  #thaw({ id, version }: Order, known: OwnedPart | undefined): StoreAnswer {
-    if (known?.standing === 'frozen') this.#parts.set(id, { ...known, version, standing: 'open' })
-    this.#packed = null
+  #unfreeze({ id, version }: ShardCommand, existing: OwnedShard | undefined): StoreResponse {
+    if (existing?.standing === 'frozen') this.#shards.set(id, { ...existing, version, standing: 'open' })
+    this.#serializedShard = null
     return OK
   }
 
-  // -- for screens, and for snapshots
+  // -- inspection and snapshots
 
-  /** For the simulator's invariants. A part that changes is replaced by a new object. */
-  get holdings(): readonly Holding[] {
-    return [...this.#parts.values()]
+  /** Read by the simulator's invariants. A shard that changes is replaced by a new object. */
+  get heldShards(): readonly HeldShard[] {
+    return [...this.#shards.values()]
   }
 
-  /** `*`: how many parts the group has, and how many keys. Else: what is known of one part. */
-  read(name: string): StoreAnswer {
+  /** Returns facts about one shard or, for `*`, the numbers of open and migrating shards. */
+  read(name: string): StoreResponse {
     if (name === '*') {
-      const open = [...this.#parts.values()].filter(({ standing }) => standing === 'open')
-      return { status: 'ok', value: null, facts: { parts: open.length, moving: this.#parts.size - open.length } }
+      const open = [...this.#shards.values()].filter(({ standing }) => standing === 'open')
+      return { status: 'ok', value: null, facts: { parts: open.length, moving: this.#shards.size - open.length } }
     }
-    const part = this.#parts.get(name)
-    if (part === undefined) return { status: 'ok', value: null, facts: {} }
-    const facts: Facts = { version: part.version, standing: part.standing, keys: this.#rowsOf(part).length }
+    const shard = this.#shards.get(name)
+    if (shard === undefined) return { status: 'ok', value: null, facts: {} }
+    const facts: ResultFacts = { version: shard.version, standing: shard.standing, keys: this.#rowsOf(shard).length }
     return { status: 'ok', value: null, facts }
   }
 
-  snapshot(): Iterable<Row> {
-    const parts = [...this.#parts.values()].map(({ id, from, to, version, standing, done, pieces }): Row => {
-      return ['part', id, from, to, version, standing, done.all.map(({ op, answer }) => ['', op, answer]), pieces]
+  snapshot(): Iterable<SnapshotRow> {
+    const parts = [...this.#shards.values()].map(({ id, from, to, version, standing, done, pieces }): SnapshotRow => {
+      return ['part', id, from, to, version, standing, done.entries.map(({ op, answer }) => ['', op, answer]), pieces]
     })
     const { version, by } = this.#claim
-    const claim: readonly Row[] = version === 0 ? [] : [['claim', by, version]]
-    return [...parts, ...[...this.#dropped].map(([id, version]): Row => ['dropped', id, version]), ...claim]
+    const claim: readonly SnapshotRow[] = version === 0 ? [] : [['claim', by, version]]
+    return [...parts, ...[...this.#droppedVersions].map(([id, version]): SnapshotRow => ['dropped', id, version]), ...claim]
   }
 
-  restore(rows: Iterable<Row>): void {
-    this.#parts.clear()
-    this.#dropped.clear()
+  restore(rows: Iterable<SnapshotRow>): void {
+    this.#shards.clear()
+    this.#droppedVersions.clear()
     this.#claim = { version: 0, by: '' }
-    this.#packed = null
-    this.#served = null
+    this.#serializedShard = null
+    this.#servedShards = null
     for (const [kind, id, from, to, version, standing, done, pieces] of rows) {
       if (kind === 'dropped') {
-        this.#dropped.set(String(id), Number(from))
+        this.#droppedVersions.set(String(id), Number(from))
         continue
       }
       if (kind === 'claim') {
         this.#claim = { version: Number(from), by: String(id) }
         continue
       }
-      // The first of the three was the client, in earlier versions.
-      const known = (done as [string, string, StoreAnswer][]).map(([, op, answer]) => ({ op, answer }))
-      const part = { id: String(id), from: String(from), to: to as string | null, version: Number(version), standing: standing as Standing }
-      this.#parts.set(part.id, { ...part, done: new DoneOperations(known), pieces: String(pieces) })
+      // The unused first element held the client id in snapshots of earlier versions.
+      const existing = (done as [string, string, StoreResponse][]).map(([, op, answer]) => ({ op, answer }))
+      const shard = {
+        id: String(id),
+        from: String(from),
+        to: to as string | null,
+        version: Number(version),
+        standing: standing as ShardState,
+      }
+      this.#shards.set(shard.id, { ...shard, done: new DeduplicationTable(existing), pieces: String(pieces) })
     }
   }
 }

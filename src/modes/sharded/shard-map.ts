@@ -1,39 +1,38 @@
-/** Which group has which part, and since which change. The controller makes it; clients keep a copy, and groups know what is theirs. */
+/** The shard map: a versioned assignment of shards to replica groups. The controller owns it, and clients cache it. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isCount } from '../led/shapes.ts'
-import { assign, type Part, type Placement, partsOf, partWith } from './placement.ts'
+import { assignShards, findShard, initialShards, type Placement, type Shard } from './placement.ts'
 
-export interface PlacedPart extends Part {
+export interface AssignedShard extends Shard {
   readonly group: string
 }
 
 export interface ShardMap {
-  /** Grows with each change. 0: there is none yet. */
+  /** Increases with every change; 0 means that there is no map yet. */
   readonly version: number
-  /** Those that may have parts. */
+  /** The groups that may own shards. */
   readonly groups: readonly string[]
-  /** In the order of their places. */
-  readonly parts: readonly PlacedPart[]
+  /** The shards, sorted by position. */
+  readonly parts: readonly AssignedShard[]
 }
 
-export const NO_MAP: ShardMap = { version: 0, groups: [], parts: [] }
+export const EMPTY_SHARD_MAP: ShardMap = { version: 0, groups: [], parts: [] }
 
-/** Before anything has moved. */
-export function firstMap(placement: Placement, groups: readonly string[]): ShardMap {
-  const parts = partsOf(placement)
-  const owners = assign(
+export function initialShardMap(placement: Placement, groups: readonly string[]): ShardMap {
+  const parts = initialShards(placement)
+  const owners = assignShards(
     placement,
     parts.map(({ from }) => ({ from, group: null })),
     groups,
   )
-  return { version: 1, groups, parts: parts.map((part, i) => ({ ...part, group: owners[i] ?? '' })) }
+  return { version: 1, groups, parts: parts.map((shard, i) => ({ ...shard, group: owners[i] ?? '' })) }
 }
 
-export function partAt(map: ShardMap, place: string): PlacedPart | null {
-  return partWith(map.parts, place)
+export function shardAt(map: ShardMap, position: string): AssignedShard | null {
+  return findShard(map.parts, position)
 }
 
-/** Three nodes in turn are a group: `n1 n2 n3` are g1. */
+/** Each run of `replicas` consecutive nodes forms a group: with 3, `n1 n2 n3` are g1. */
 export function groupsOf(nodes: readonly EndpointId[], replicas: number): ReadonlyMap<string, readonly EndpointId[]> {
   const groups = new Map<string, EndpointId[]>()
   for (const node of nodes) {
@@ -47,7 +46,7 @@ export function groupOf(node: EndpointId, replicas: number): string {
   return `g${Math.floor((Number(node.slice(1)) - 1) / replicas) + 1}`
 }
 
-/** The servers of a group follow from its name, so nobody has to be told those of a group that was added later. */
+/** A group's servers follow from its name, so a group that is added later needs no discovery. */
 export function serversOf(group: string, replicas: number): readonly EndpointId[] {
   const before = (Number(group.slice(1)) - 1) * replicas
   return Array.from({ length: replicas }, (_, i) => `n${before + i + 1}`)
@@ -55,11 +54,15 @@ export function serversOf(group: string, replicas: number): readonly EndpointId[
 
 export function isShardMap(value: unknown): value is ShardMap {
   const { version, groups, parts } = (value ?? {}) as Partial<Record<keyof ShardMap, unknown>>
-  const part = (one: unknown): boolean => {
-    const { id, from, to, group } = (one ?? {}) as Partial<Record<keyof PlacedPart, unknown>>
+  const shard = (item: unknown): boolean => {
+    const { id, from, to, group } = (item ?? {}) as Partial<Record<keyof AssignedShard, unknown>>
     return [id, from, group].every((text) => typeof text === 'string') && (to === null || typeof to === 'string')
   }
   return (
-    isCount(version) && Array.isArray(groups) && groups.every((one) => typeof one === 'string') && Array.isArray(parts) && parts.every(part)
+    isCount(version) &&
+    Array.isArray(groups) &&
+    groups.every((item) => typeof item === 'string') &&
+    Array.isArray(parts) &&
+    parts.every(shard)
   )
 }

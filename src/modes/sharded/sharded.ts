@@ -1,105 +1,119 @@
-/** Sharded mode: the keys are cut into parts, and each group of servers, a Raft cluster of its own, has some of them. */
-import { Alone } from '../council/alone.ts'
-import type { MakeDecider } from '../council/decider.ts'
-import { OnRaft } from '../council/on-raft.ts'
+/** Sharded mode: the key space is divided into shards, each owned by a replica group that runs its own Raft log. */
+import { SingleController } from '../council/alone.ts'
+import type { ControllerLogicFactory } from '../council/decider.ts'
+import { ReplicatedController } from '../council/on-raft.ts'
 import { operationsOf } from '../led/stores/operations.ts'
 import type { Mode } from '../mode.ts'
-import { refuse as refuseRaft } from '../raft/contradictions.ts'
+import { findSettingsConflict as refuseRaft } from '../raft/contradictions.ts'
 import { RaftNode } from '../raft/node.ts'
 import { raft } from '../raft/raft.ts'
 import { situations as raftSituations } from '../raft/situations.ts'
-import { subjects as raftSubjects, readStatus } from '../raft/view.ts'
+import { asRaftStatus, raftSubjects } from '../raft/view.ts'
 import { bugs } from './bugs.ts'
 import { clusterCommands, commands } from './commands.ts'
 import { ShardController } from './controller.ts'
 import { controllerIds } from './controller-ids.ts'
 import { deadEnd } from './dead-end.ts'
 import { glossary } from './glossary.ts'
-import { ORDERS } from './messages.ts'
-import { OwnedParts } from './owned-parts.ts'
-import { readOptions, settings } from './settings.ts'
+import { MAP_CHANGE_OPERATIONS } from './messages.ts'
+import { ShardStateMachine } from './owned-parts.ts'
+import { parseShardOptions, settings } from './settings.ts'
 import { groupOf, groupsOf, serversOf } from './shard-map.ts'
 import { situations } from './situations.ts'
 import { TableClient } from './tables/client.ts'
-import { FragmentReader } from './tables/fragment-reader.ts'
-import { whyNoTables } from './tables/known.ts'
+import { FragmentScanner } from './tables/fragment-reader.ts'
+import { validateTableSettings } from './tables/known.ts'
 import { dataCommands } from './tables/operations.ts'
 import { tableOfKey } from './tables/reserved-keys.ts'
-import { controllerSubjects, describe, face, parts, predict, readController, summarize } from './view.ts'
-import { ShardWatch } from './watch.ts'
+import {
+  asShardControllerStatus,
+  controllerSubjects,
+  describeShardedEvent,
+  predictShardedHealth,
+  shardedStatusRow,
+  shardOverviewOf,
+  summarize,
+} from './view.ts'
+import { ShardedLiveInvariants } from './watch.ts'
 
-/** How long elections take, and what a server counts, are the same in each group. */
-function raftTimes({ settlesMs, silenceMs, counters }: Mode): Pick<Mode, 'settlesMs' | 'silenceMs' | 'counters'> {
-  return { ...(settlesMs && { settlesMs }), ...(silenceMs && { silenceMs }), ...(counters && { counters }) }
+/** Each group is a Raft cluster, so Raft mode's timings and counters apply unchanged. */
+function inheritedFromRaft({
+  settleTimeMs: settlesMs,
+  failureTimeoutMs: silenceMs,
+  counters,
+}: Mode): Pick<Mode, 'settleTimeMs' | 'failureTimeoutMs' | 'counters'> {
+  return { ...(settlesMs && { settleTimeMs: settlesMs }), ...(silenceMs && { failureTimeoutMs: silenceMs }), ...(counters && { counters }) }
 }
 
-/** Raft's situations in which the parts of a group have to survive. */
-const OF_A_GROUP = [
+/** The Raft situations that a group's shard state must survive. */
+const RAFT_SITUATIONS = [
   raftSituations.leaderElected,
   raftSituations.snapshotRestored,
   raftSituations.snapshotInstalled,
   raftSituations.wipedNodeRenewed,
 ]
 
-const OF_A_NODE = raftSubjects.filter(({ args }) => args === 'node')
+const RAFT_NODE_SUBJECTS = raftSubjects.filter(({ args }) => args === 'node')
 
 export const sharded: Mode = {
   name: 'sharded',
-  usualNodes: 6,
+  defaultNodeCount: 6,
   settings,
   presets: raft.presets,
   banner: {
     claim: 'keep the keys in groups of three',
-    // With each placement this key is in a part of that name, which the first group has.
+    // Under every placement this key is in shard p0, which the first group owns.
     tries: ['put Arles France', 'where Arles', 'move p0 g2'],
     keeps: { word: 'parts', means: 'which group has which parts of the keys' },
   },
   glossary,
   bugs,
-  situations: [...Object.values(situations), ...OF_A_GROUP],
-  operations: ['get', ...operationsOf('keys'), ...dataCommands.map(({ name }) => name), ...ORDERS],
+  situations: [...Object.values(situations), ...RAFT_SITUATIONS],
+  operations: ['get', ...operationsOf('keys'), ...dataCommands.map(({ name }) => name), ...MAP_CHANGE_OPERATIONS],
   unsupported: {
     leader: 'each group here has its own; type nodes to see them, then name one, such as n1',
     join: 'the servers of a group are fixed; add g3 starts the servers of one more group',
     leave: 'the servers of a group are fixed; drain takes the keys from a group',
   },
   clusterCommands,
-  commands,
+  viewCommands: commands,
   dataCommands,
   isInternalKey: (key, given) => tableOfKey(key, given) !== null,
-  // A controller that lost its disk is whole once it has the map again.
-  remembers: (status) => readStatus(status)?.lostDisk === false || (readController(status)?.version ?? 0) > 0,
+  // A wiped controller has recovered once it has a shard map again.
+  hasRecoveredFromDiskLoss: (status) => asRaftStatus(status)?.lostDisk === false || (asShardControllerStatus(status)?.version ?? 0) > 0,
   createNode: (options) => {
-    const { replicas, placement } = readOptions(options.settings)
+    const { replicas, placement } = parseShardOptions(options.settings)
     const members = serversOf(groupOf(options.id, replicas), replicas)
-    const ownBug = bugs.some(({ name }) => name === options.bug)
-    const given = { ...options, members, bug: ownBug ? 'none' : options.bug }
-    return new RaftNode(given, (keys) => new FragmentReader(new OwnedParts(keys, placement, options.bug), keys))
+    const isShardedBug = bugs.some(({ name }) => name === options.bug)
+    const given = { ...options, members, bug: isShardedBug ? 'none' : options.bug }
+    return new RaftNode(given, (keys) => new FragmentScanner(new ShardStateMachine(keys, placement, options.bug), keys))
   },
   createClient: (options) => new TableClient(options),
-  helperKinds: [{ letter: 'v', name: 'controller', disk: true, followsNodes: true }],
+  helperKinds: [{ letter: 'v', name: 'controller', hasDisk: true, tracksNodes: true }],
   helpers: controllerIds,
-  groups: (nodes, given) => groupsOf(nodes, readOptions(given).replicas),
+  groups: (nodes, given) => groupsOf(nodes, parseShardOptions(given).replicas),
   createHelper: (options) => {
-    const make: MakeDecider = (keeper) => new ShardController(options, keeper)
-    return options.helpers.length === 1 ? new Alone(make, false) : new OnRaft(options, make, true)
+    const createController: ControllerLogicFactory = (keeper) => new ShardController(options, keeper)
+    return options.helpers.length === 1
+      ? new SingleController(createController, false)
+      : new ReplicatedController(options, createController, true)
   },
-  refuse: (given, nodes) => {
-    const { replicas, groups, placement } = readOptions(given)
+  validateSettings: (given, nodes) => {
+    const { replicas, groups, placement } = parseShardOptions(given)
     if (nodes % replicas !== 0) return `nodes=${nodes} makes no whole groups of replicas=${replicas}`
     if (groups * replicas > nodes)
       return `groups=${groups} with replicas=${replicas} needs ${groups * replicas} nodes, and there are ${nodes}`
-    return whyNoTables(given, placement) ?? refuseRaft(given)
+    return validateTableSettings(given, placement) ?? refuseRaft(given)
   },
-  predict,
-  deadEnd,
-  ...raftTimes(raft),
-  subjects: [...OF_A_NODE, ...controllerSubjects],
+  predictHealth: predictShardedHealth,
+  findDeadEnd: deadEnd,
+  ...inheritedFromRaft(raft),
+  subjects: [...RAFT_NODE_SUBJECTS, ...controllerSubjects],
   summarize,
-  readsFrom: () => 'lead',
-  face,
-  parts,
-  watch: (given) => new ShardWatch(readOptions(given).replicas),
-  describe,
-  checks: ['nothing-lost', 'linearizable', 'tables'],
+  readSource: () => 'lead',
+  statusRow: shardedStatusRow,
+  shardLayout: shardOverviewOf,
+  createInvariantWatch: (given) => new ShardedLiveInvariants(parseShardOptions(given).replicas),
+  describeEvent: describeShardedEvent,
+  finalChecks: ['nothing-lost', 'linearizable', 'tables'],
 }

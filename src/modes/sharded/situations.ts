@@ -1,8 +1,8 @@
-/** The rare situations of sharded mode. Those of a group are reported by the simulator's ledger, once for each committed entry. */
+/** Coverage points for the rare situations of sharded mode. The simulator reports those of a group, once per committed entry. */
 import { declareSituations } from '../../machine/situations.ts'
 
 export const situations = declareSituations('sharded', {
-  // The controller.
+  // Situations of the controller.
   moveBegun: 'a controller began to move a part',
   reshapeBegun: 'a controller began to split a part or to merge two',
   moveResumed: 'a controller took over a move that another incarnation began',
@@ -17,7 +17,7 @@ export const situations = declareSituations('sharded', {
   deposedAsked: 'a deposed controller got a request that only the decider may answer',
   recoveryBegun: 'a controller without its disk began to rebuild the map',
   recoveryFinished: 'a controller rebuilt the map from the groups',
-  // A group.
+  // Situations of a replica group.
   partFrozen: 'a group froze a part',
   pieceStored: 'a group stored a piece of a part that needs several',
   partArrived: 'a group opened a part that another group gave it',
@@ -38,7 +38,7 @@ export const situations = declareSituations('sharded', {
   retryAfterReshape: 'a retried write was deduplicated after a merge or a split, and a move',
   restoredAfterDrop: 'a server loaded a snapshot of a group that had dropped a part',
   restoredInMove: 'a server loaded a snapshot while its group had a frozen or incomplete part',
-  // A client.
+  // Situations of a client.
   redirected: 'a group told a client that it does not have the key',
   leftUnanswered: 'a client left a group for another one without an answer',
   unsureAtTimeout: 'a write with a lost answer timed out while its part was moving again',

@@ -1,18 +1,18 @@
-/** How the lab sees a store in shards: each group as the Raft cluster that it is, and the controller with its map. */
+/** Presents sharded mode to the lab: each group as a Raft cluster, and the controller with its shard map. */
 import type { EndpointId } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
-import type { Face, PartsPicture } from '../face.ts'
-import type { Concern, FaultView, NodeView, PredictedHealth, Settings, SubjectSpec, Summary } from '../mode.ts'
-import { face as raftFace } from '../raft/face.ts'
-import { predict as predictGroup } from '../raft/predict.ts'
-import { describe as describeRaft, leaderOf, summarize as summarizeGroup } from '../raft/view.ts'
-import type { ControllerStatus } from './controller.ts'
+import type { NodeStatusRow, ShardLayout } from '../face.ts'
+import type { ClusterSummary, FaultView, HealthConcern, NodeView, PredictedHealth, Settings, SubjectSpec } from '../mode.ts'
+import { raftStatusRow as raftFace } from '../raft/face.ts'
+import { predictRaftHealth as predictGroup } from '../raft/predict.ts'
+import { describeRaftEvent as describeRaft, findRaftLeader, summarizeRaft as summarizeGroup } from '../raft/view.ts'
+import type { ShardControllerStatus } from './controller.ts'
 import { controllerIds } from './controller-ids.ts'
-import { readOptions } from './settings.ts'
+import { parseShardOptions } from './settings.ts'
 import { groupOf, groupsOf } from './shard-map.ts'
 
-export function readController(status: unknown): ControllerStatus | null {
-  return typeof status === 'object' && status !== null && 'moving' in status ? (status as ControllerStatus) : null
+export function asShardControllerStatus(status: unknown): ShardControllerStatus | null {
+  return typeof status === 'object' && status !== null && 'moving' in status ? (status as ShardControllerStatus) : null
 }
 
 /** The nodes of each group, in order. */
@@ -24,113 +24,122 @@ export function viewsByGroup(nodes: readonly NodeView[], replicas: number): Read
   return new Map([...groups].map(([group, ids]) => [group, nodes.filter(({ id }) => ids.includes(id))]))
 }
 
-export function summarize(nodes: readonly NodeView[], settings: Settings = {}): Summary {
-  const groups = [...viewsByGroup(nodes, readOptions(settings).replicas)]
-  const led = groups.filter(([, members]) => leaderOf(members) !== null)
+export function summarize(nodes: readonly NodeView[], settings: Settings = {}): ClusterSummary {
+  const groups = [...viewsByGroup(nodes, parseShardOptions(settings).replicas)]
+  const withLeader = groups.filter(([, members]) => findRaftLeader(members) !== null)
   const concerns = groups.map(([group, members]) => [group, summarizeGroup(members).concern] as const)
-  const all = `${led.length} of ${groups.length}`
+  const all = `${withLeader.length} of ${groups.length}`
   return {
     leader: null,
     term: null,
     concern: concernOf(concerns),
-    facts: [{ name: 'groups with a leader', value: all, ...(led.length < groups.length ? { warn: true as const } : {}) }],
+    facts: [{ name: 'groups with a leader', value: all, ...(withLeader.length < groups.length ? { warn: true as const } : {}) }],
   }
 }
 
-function concernOf(concerns: readonly (readonly [group: string, concern: Concern])[]): Concern {
+function concernOf(concerns: readonly (readonly [group: string, concern: HealthConcern])[]): HealthConcern {
   const [group, worst] = concerns.find(([, { kind }]) => kind === 'degraded') ?? concerns.find(([, { kind }]) => kind === 'unclear') ?? []
   if (worst === undefined || worst.kind === 'none') return { kind: 'none' }
   return { ...worst, why: `${group}: ${worst.why}` }
 }
 
-export function face(node: NodeView, nodes: readonly NodeView[], settings: Settings): Face {
-  if (!isNode(node.id)) return controllerFace(node)
-  const { replicas } = readOptions(settings)
+export function shardedStatusRow(node: NodeView, nodes: readonly NodeView[], settings: Settings): NodeStatusRow {
+  if (!isNode(node.id)) return controllerStatusRow(node)
+  const { replicas } = parseShardOptions(settings)
   const group = groupOf(node.id, replicas)
-  const own = raftFace(
+  const raftRow = raftFace(
     node,
     nodes.filter(({ id }) => isNode(id) && groupOf(id, replicas) === group),
   )
   return {
-    ...own,
-    facts: [{ name: 'group', value: group }, ...own.facts],
-    strip: own.strip === null ? null : { ...own.strip, name: group },
+    ...raftRow,
+    facts: [{ name: 'group', value: group }, ...raftRow.facts],
+    strip: raftRow.strip === null ? null : { ...raftRow.strip, name: group },
   }
 }
 
-function controllerFace({ state, status }: NodeView): Face {
-  return { role: state === 'live' ? (readController(status)?.role ?? 'controller') : null, weight: 'none', facts: [], strip: null }
+function controllerStatusRow({ state, status }: NodeView): NodeStatusRow {
+  return { role: state === 'live' ? (asShardControllerStatus(status)?.role ?? 'controller') : null, weight: 'none', facts: [], strip: null }
 }
 
-/** By the newest map that a controller has told. */
-export function parts(all: readonly NodeView[], settings: Settings): PartsPicture | null {
-  const known = all.flatMap(({ status }) => readController(status) ?? [])
-  const [newest] = known.sort((a, b) => b.version - a.version)
+/** Builds the overview of shard ownership from the newest map that any controller reports. */
+export function shardOverviewOf(all: readonly NodeView[], settings: Settings): ShardLayout | null {
+  const reported = all.flatMap(({ status }) => asShardControllerStatus(status) ?? [])
+  const [newest] = reported.sort((a, b) => b.version - a.version)
   if (newest === undefined || newest.version === 0) return null
   const nodes = all.flatMap(({ id }) => (isNode(id) ? [id] : []))
-  const groups = [...groupsOf(nodes, readOptions(settings).replicas)].map(([name, members]) => ({ name, nodes: members }))
-  const place = new Map(groups.map(({ name }, i) => [name, i]))
+  const groups = [...groupsOf(nodes, parseShardOptions(settings).replicas)].map(([name, members]) => ({ name, nodes: members }))
+  const groupIndex = new Map(groups.map(({ name }, i) => [name, i]))
   const { map, moves } = newest
   return {
     groups,
-    owners: map.parts.map(({ group }) => place.get(group) ?? -1),
-    moving: moves.map(([part, to]) => [map.parts.findIndex(({ id }) => id === part), place.get(to) ?? -1] as const),
+    owners: map.parts.map(({ group }) => groupIndex.get(group) ?? -1),
+    moving: moves.map(([part, to]) => [map.parts.findIndex(({ id }) => id === part), groupIndex.get(to) ?? -1] as const),
   }
 }
 
-/** Each group by itself. One that cannot serve takes its part of the keys with it. */
-export function predict(view: FaultView): PredictedHealth {
-  const { replicas } = readOptions(view.settings)
+/** Predicts each group's health separately. A group without a majority makes only its own shards unavailable. */
+export function predictShardedHealth(view: FaultView): PredictedHealth {
+  const { replicas } = parseShardOptions(view.settings)
   const groups = [...groupsOf(view.members, replicas)]
-  const each = groups.map(([group, members]) => {
-    const own = { ...view, members, nodes: view.nodes.filter(({ id }) => members.includes(id)), helpersDown: [] }
-    return [group, predictGroup(own)] as const
+  const predictions = groups.map(([group, members]) => {
+    const groupView = { ...view, members, nodes: view.nodes.filter(({ id }) => members.includes(id)), helpersDown: [] }
+    return [group, predictGroup(groupView)] as const
   })
-  const gone = each.filter(([, { state }]) => state === 'unhealthy')
-  const uncertain = each.some(([, predicted]) => predicted.uncertain)
-  const spare = Math.min(...each.map(([, predicted]) => predicted.spare))
-  if (gone.length === each.length) return { state: 'unhealthy', uncertain, spare: 0, why: 'no group has a majority' }
-  const [first] = gone
+  const unavailable = predictions.filter(([, { state }]) => state === 'unhealthy')
+  const uncertain = predictions.some(([, predicted]) => predicted.uncertain)
+  const spare = Math.min(...predictions.map(([, predicted]) => predicted.spare))
+  if (unavailable.length === predictions.length) return { state: 'unhealthy', uncertain, spare: 0, why: 'no group has a majority' }
+  const [first] = unavailable
   if (first !== undefined) return { state: 'degraded', uncertain, spare: 0, why: `${first[0]}: ${first[1].why}` }
-  const hurt = each.find(([, { state }]) => state === 'degraded')
-  if (hurt !== undefined) return { state: 'degraded', uncertain, spare, why: `${hurt[0]}: ${hurt[1].why}` }
+  const degraded = predictions.find(([, { state }]) => state === 'degraded')
+  if (degraded !== undefined) return { state: 'degraded', uncertain, spare, why: `${degraded[0]}: ${degraded[1].why}` }
   const down = controllerIds(view.settings).filter((id) => view.helpersDown.includes(id))
   const why = down.length === 0 ? `all ${view.members.length} up and linked` : `${down.join(' ')} down: no part can move`
   return { state: 'healthy', uncertain, spare, why }
 }
 
-function ofController(name: string, help: string, read: (status: ControllerStatus) => string | number | null): SubjectSpec {
+function controllerSubject(name: string, help: string, read: (status: ShardControllerStatus) => string | number | null): SubjectSpec {
   return {
     name,
     args: 'node',
     help,
-    aside: true,
+    hiddenInTable: true,
     read: (nodes, id) => {
-      const status = readController(nodes.find((node) => node.id === id && node.state === 'live')?.status)
+      const status = asShardControllerStatus(nodes.find((node) => node.id === id && node.state === 'live')?.status)
       return status === null ? null : read(status)
     },
   }
 }
 
-/** Of several, the one that leads; one that has not heard of a later one may say so too, and knows less. */
-function decides(nodes: readonly NodeView[]): EndpointId | null {
+/** Returns the active controller. A deposed one may still claim that role, so the newest map wins. */
+function activeControllerOf(nodes: readonly NodeView[]): EndpointId | null {
   const all = nodes.flatMap(({ id, state, status }) => {
-    const known = state === 'live' ? readController(status) : null
-    return known?.role === 'controller' ? [{ id, version: known.version }] : []
+    const reported = state === 'live' ? asShardControllerStatus(status) : null
+    return reported?.role === 'controller' ? [{ id, version: reported.version }] : []
   })
   return all.sort((a, b) => b.version - a.version)[0]?.id ?? null
 }
 
 export const controllerSubjects: readonly SubjectSpec[] = [
-  { name: 'controller', args: 'none', help: 'the controller that moves parts now', aside: true, ofHelpers: true, read: decides },
-  ofController('map', 'the version of the map: map(v0)', ({ version }) => version),
-  ofController('moved', 'how many keys the controller has moved since it started: moved(v0)', ({ moved }) => moved),
-  ofController('moving', 'how many parts still have to move: moving(v0)', ({ moving, waiting }) => (moving === null ? 0 : waiting + 1)),
+  {
+    name: 'controller',
+    args: 'none',
+    help: 'the controller that moves parts now',
+    hiddenInTable: true,
+    includesHelpers: true,
+    read: activeControllerOf,
+  },
+  controllerSubject('map', 'the version of the map: map(v0)', ({ version }) => version),
+  controllerSubject('moved', 'how many keys the controller has moved since it started: moved(v0)', ({ moved }) => moved),
+  controllerSubject('moving', 'how many parts still have to move: moving(v0)', ({ moving, waiting }) =>
+    moving === null ? 0 : waiting + 1,
+  ),
 ]
 
-type Event = { readonly type: string; readonly [field: string]: unknown }
+type ShardedEvent = { readonly type: string; readonly [field: string]: unknown }
 
-export function describe(node: EndpointId, event: Event): string | null {
+export function describeShardedEvent(node: EndpointId, event: ShardedEvent): string | null {
   if (event.type === 'moves')
     return event.parts === 1 ? `${event.first} moves to ${event.to}` : `${event.parts} parts move, one after the other`
   if (event.type === 'moved') return `all parts are where they belong, map ${event.version}`

@@ -1,42 +1,42 @@
-/** The rules of Raft, watched in each group by itself. */
+/** Checks Raft's invariants on a live cluster, separately for each group. */
 import type { EndpointId, MachineEvent } from '../../machine/contract.ts'
 import { isNode } from '../../machine/ids.ts'
 import type { InvariantRow, InvariantWatch } from '../face.ts'
 import type { NodeView } from '../mode.ts'
-import { RaftWatch } from '../raft/watch.ts'
+import { RaftLiveInvariants } from '../raft/watch.ts'
 import { groupOf } from './shard-map.ts'
 import { viewsByGroup } from './view.ts'
 
-export class ShardWatch implements InvariantWatch {
-  readonly #groups = new Map<string, RaftWatch>()
-  /** Known once the nodes have been seen with their settings; the usual number until then. */
+export class ShardedLiveInvariants implements InvariantWatch {
+  readonly #groups = new Map<string, RaftLiveInvariants>()
+  /** Number of servers in a group. */
   readonly #replicas: number
 
   constructor(replicas: number) {
     this.#replicas = replicas
   }
 
-  look(nodes: readonly NodeView[]): void {
-    for (const [group, members] of viewsByGroup(nodes, this.#replicas)) this.#of(group).look(members)
+  checkStatuses(nodes: readonly NodeView[]): void {
+    for (const [group, members] of viewsByGroup(nodes, this.#replicas)) this.#watchOf(group).checkStatuses(members)
   }
 
-  hear(node: EndpointId, event: MachineEvent): void {
-    if (isNode(node)) this.#of(groupOf(node, this.#replicas)).hear(node, event)
+  onEvent(node: EndpointId, event: MachineEvent): void {
+    if (isNode(node)) this.#watchOf(groupOf(node, this.#replicas)).onEvent(node, event)
   }
 
-  /** A rule is broken if it is in any group, and that one tells why. */
+  /** An invariant is violated if it is violated in any group, which then supplies the explanation. */
   rows(): readonly InvariantRow[] {
     const all = [...this.#groups].map(([group, watch]) => watch.rows().map((row) => ({ ...row, why: `${group}: ${row.why}` })))
     const [first = []] = all
     return first.map((row, i) => {
-      const each = all.flatMap((rows) => rows[i] ?? [])
-      return each.find(({ holds }) => holds === false) ?? each.find(({ holds }) => holds === true) ?? row
+      const groupRows = all.flatMap((rows) => rows[i] ?? [])
+      return groupRows.find(({ holds }) => holds === false) ?? groupRows.find(({ holds }) => holds === true) ?? row
     })
   }
 
-  #of(group: string): RaftWatch {
-    const known = this.#groups.get(group) ?? new RaftWatch()
-    this.#groups.set(group, known)
-    return known
+  #watchOf(group: string): RaftLiveInvariants {
+    const watch = this.#groups.get(group) ?? new RaftLiveInvariants()
+    this.#groups.set(group, watch)
+    return watch
   }
 }

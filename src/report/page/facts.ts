@@ -1,28 +1,28 @@
-/** With what it ran, and everything that was told on the way. */
+/** Report section with the run's settings, event log and program version. */
 import { plural } from '../../check/words.ts'
-import type { Recording } from '../recording/types.ts'
-import { atSeconds } from './axis.ts'
-import { cut, type Html, html, LONGEST_LINE, NOTHING } from './html.ts'
+import type { ReportData } from '../recording/types.ts'
+import { formatRunTime } from './axis.ts'
+import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from './html.ts'
 
-export function facts({ story, result, name, unread }: Recording): Html {
+export function runDetailsSection({ story, result, name, unread }: ReportData): Html {
   const { seed, settings: given } = story.started
-  // It was drawn where nobody named one: the same run again wants the number.
+  // Show the seed that was actually drawn, since reproducing the run needs it.
   const settings = Object.entries(seed === null || !('seed' in given) ? given : { ...given, seed: String(seed) })
-  const named = new Set(Object.keys(result?.settings ?? {}))
+  const setByLab = new Set(Object.keys(result?.settings ?? {}))
   return html`<section id="facts" aria-labelledby="facts-title"><h2 id="facts-title">The run in detail</h2>
 <details><summary>Settings</summary><table><tbody>${settings.map(
-    ([setting, value]) => html`<tr><th scope="row">${setting}</th><td>${value}${named.has(setting) ? ' (set by the lab)' : ''}</td></tr>
+    ([setting, value]) => html`<tr><th scope="row">${setting}</th><td>${value}${setByLab.has(setting) ? ' (set by the lab)' : ''}</td></tr>
 `,
   )}</tbody></table></details>
 <details><summary>Everything that was told</summary><ul class="told">${story.told.map(
-    ({ atNs, text }) => html`<li><span class="when">${atSeconds(atNs)}</span> ${cut(text, LONGEST_LINE)}</li>
+    ({ atNs, text }) => html`<li><span class="when">${formatRunTime(atNs)}</span> ${truncateText(text, MAX_LINE_CHARS)}</li>
 `,
-  )}</ul>${story.toldLeft > 0 ? html`<p class="note">Not shown: ${plural(story.toldLeft, 'older line')}.</p>` : NOTHING}</details>
-<p class="note">Run folder <code>${name}</code>${programOf(result)}.${unread > 0 ? ` ${unread} ${unread === 1 ? 'line of its files was' : 'lines of its files were'} torn or unreadable.` : ''}</p>
+  )}</ul>${story.toldLeft > 0 ? html`<p class="note">Not shown: ${plural(story.toldLeft, 'older line')}.</p>` : EMPTY_HTML}</details>
+<p class="note">Run folder <code>${name}</code>${versionSuffix(result)}.${unread > 0 ? ` ${unread} ${unread === 1 ? 'line of its files was' : 'lines of its files were'} torn or unreadable.` : ''}</p>
 </section>`
 }
 
-function programOf(result: Recording['result']): string {
+function versionSuffix(result: ReportData['result']): string {
   if (result?.version === undefined) return ''
   return `, splitbrain ${result.version}${result.node === undefined ? '' : `, Node ${result.node}`}${result.platform === undefined ? '' : `, ${result.platform}`}`
 }

@@ -1,22 +1,22 @@
-/** From a run folder to its page, small enough to send: if it is too large, less of the busiest parts is drawn, and the page says so. */
-import { budgetOf } from '../recording/budget.ts'
+/** Renders a run's page, and reduces the detail until it is small enough to send by mail. */
+import { scaleBudget } from '../recording/budget.ts'
 import { readRecording } from '../recording/recording.ts'
-import { page } from './page.ts'
+import { renderRunPage } from './page.ts'
 
-/** A page is at most a megabyte. Bytes; some room is left for what mail adds. */
-export const LARGEST_PAGE = 1_000_000
-const MOST_TRIES = 6
+/** Slightly under 1 MiB, to leave room for mail overhead. */
+export const MAX_PAGE_BYTES = 1_000_000
+const MAX_TRIES = 6
 
-/** Of a run for which that is not enough, the page says how large it is. */
-export async function pageOfRun(folder: string, largest = LARGEST_PAGE): Promise<string> {
-  let share = 1
+/** If the page is still too large after the last try, it carries a note with its size. */
+export async function renderPageWithinLimit(folder: string, maxBytes = MAX_PAGE_BYTES): Promise<string> {
+  let scale = 1
   for (let tries = 1; ; tries++) {
-    const recording = await readRecording(folder, budgetOf(share))
-    const text = page(recording)
+    const recording = await readRecording(folder, scaleBudget(scale))
+    const text = renderRunPage(recording)
     const bytes = Buffer.byteLength(text)
-    if (bytes <= largest) return text
-    if (tries >= MOST_TRIES) return page(recording, bytes)
-    // Less than in proportion: part of a page does not shrink.
-    share *= Math.min(0.6, (0.8 * largest) / bytes)
+    if (bytes <= maxBytes) return text
+    if (tries >= MAX_TRIES) return renderRunPage(recording, bytes)
+    // Scale down more than proportionally, because part of the page has a fixed size.
+    scale *= Math.min(0.6, (0.8 * maxBytes) / bytes)
   }
 }

@@ -1,4 +1,4 @@
-/** HTML as a value: what is put into a template is escaped, unless it is HTML itself. What comes out is well-formed XML too. */
+/** A tagged template for HTML that escapes every interpolated value unless it is already `Html`. The output is also well-formed XML. */
 import { escapeControls, escapeJsonControls } from '../../machine/control-characters.ts'
 
 export class Html {
@@ -9,42 +9,40 @@ export class Html {
   }
 }
 
-export type Part = string | number | Html | null | readonly Part[]
+export type HtmlPart = string | number | Html | null | readonly HtmlPart[]
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' }
 
-/** Right in text and in quoted attributes. */
+/** Escapes for both text and quoted attributes. */
 export function escapeHtml(text: string): string {
   return escapeControls(text).replace(/[&<>"']/g, (char) => entities[char] ?? char)
 }
 
-export function html(literals: TemplateStringsArray, ...parts: readonly Part[]): Html {
-  return new Html(literals.map((literal, at) => literal + written(parts[at] ?? null)).join(''))
+export function html(literals: TemplateStringsArray, ...parts: readonly HtmlPart[]): Html {
+  return new Html(literals.map((literal, at) => literal + serialise(parts[at] ?? null)).join(''))
 }
 
-function written(part: Part): string {
+function serialise(part: HtmlPart): string {
   if (part === null) return ''
   if (part instanceof Html) return part.source
-  if (typeof part === 'object') return part.map(written).join('')
+  if (typeof part === 'object') return part.map(serialise).join('')
   return escapeHtml(String(part))
 }
 
-/** Values as JSON inside a script element: no `<` can end it. */
+/** Serialises JSON for a script element, escaping `<` so that the data cannot close the element. */
 export function jsonInScript(value: unknown): Html {
   return new Html(escapeJsonControls(JSON.stringify(value)).replaceAll('<', '\\u003c'))
 }
 
-export const NOTHING = new Html('')
+export const EMPTY_HTML = new Html('')
 
-/** Of what was told or typed; an answer may hold 64 kB. Characters. */
-export const LONGEST_LINE = 400
+/** Display limit for event and command text, which can hold a 64 kB value. */
+export const MAX_LINE_CHARS = 400
 
-/** At most so many characters, with a sign that there was more. */
-export function cut(text: string, most: number): string {
-  return text.length <= most ? text : `${text.slice(0, most - 1)}…`
+export function truncateText(text: string, maxChars: number): string {
+  return text.length <= maxChars ? text : `${text.slice(0, maxChars - 1)}…`
 }
 
-/** A name as part of an id that links can point to. */
 export function slug(name: string): string {
   return name.replace(/[^\w-]+/g, '-')
 }

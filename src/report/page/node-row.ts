@@ -1,62 +1,69 @@
-/** A node over time: how tall its bar is says what it is to the others, a cross where it died. */
-import { at } from '../recording/lanes.ts'
-import type { NodeLane, NodeStretch, Story } from '../recording/types.ts'
-import { type Axis, atSeconds, rounded, span } from './axis.ts'
-import { type Html, html, NOTHING } from './html.ts'
-import { bar, type Row } from './picture.ts'
+/** Draws a node's state over time. The bar's height shows its role, and a cross marks a crash. */
+import { stateAt } from '../recording/lanes.ts'
+import type { EventSummary, NodeInterval, NodeLane } from '../recording/types.ts'
+import { formatNsDuration, formatRunTime, roundPx, type TimeAxis } from './axis.ts'
+import { EMPTY_HTML, type Html, html } from './html.ts'
+import { barExtent, type ChartRow } from './picture.ts'
 
 const HEIGHT = 24
 const PX_PER_LETTER = 6.2
 
-type Led = Pick<Story, 'leaders' | 'termWord'>
+type LeaderHistory = Pick<EventSummary, 'leaders' | 'termWord'>
 
-export function nodeRow({ id, stretches }: NodeLane, led: Led, axis: Axis, height = HEIGHT): Row {
+export function nodeRow({ id, stretches }: NodeLane, leadership: LeaderHistory, axis: TimeAxis, height = HEIGHT): ChartRow {
   return {
     label: id,
     height,
     draw: (y) => {
       if (stretches.length === 0)
         return html`<line class="node-unknown" x1="${axis.x(axis.fromNs)}" x2="${axis.x(axis.toNs)}" y1="${y + height / 2}" y2="${y + height / 2}"/>`
-      return html`${stretches.map((stretch, i) => {
+      return html`${stretches.map((interval, i) => {
         const toNs = stretches[i + 1]?.fromNs ?? axis.toNs
-        return toNs <= axis.fromNs || stretch.fromNs >= axis.toNs ? NOTHING : one(id, stretch, toNs, led, axis, y + height / 2)
+        return toNs <= axis.fromNs || interval.fromNs >= axis.toNs
+          ? EMPTY_HTML
+          : intervalBar(id, interval, toNs, leadership, axis, y + height / 2)
       })}`
     },
   }
 }
 
-function one(id: string, stretch: NodeStretch, toNs: number, led: Led, axis: Axis, middle: number): Html {
-  const kind = kindOf(stretch)
-  const { x, width } = bar(axis, Math.max(stretch.fromNs, axis.fromNs), toNs, kind === 'plain' ? 0.5 : 1.5)
-  const words = wordsOf(id, stretch, toNs, led)
-  const title = html`<title>${`${id} ${words} from ${atSeconds(stretch.fromNs)} for ${span(toNs - stretch.fromNs)}`}</title>`
+function intervalBar(id: string, interval: NodeInterval, toNs: number, leadership: LeaderHistory, axis: TimeAxis, middle: number): Html {
+  const kind = kindOf(interval)
+  const { x, width } = barExtent(axis, Math.max(interval.fromNs, axis.fromNs), toNs, kind === 'plain' ? 0.5 : 1.5)
+  const label = intervalLabel(id, interval, toNs, leadership)
+  const title = html`<title>${`${id} ${label} from ${formatRunTime(interval.fromNs)} for ${formatNsDuration(toNs - interval.fromNs)}`}</title>`
   const text =
-    words.length * PX_PER_LETTER < width - 6 && kind !== 'plain' && kind !== 'none'
-      ? html`<text class="on-${kind}" x="${rounded(x + 5)}" y="${middle + 4}">${words}</text>`
-      : NOTHING
+    label.length * PX_PER_LETTER < width - 6 && kind !== 'plain' && kind !== 'none'
+      ? html`<text class="on-${kind}" x="${roundPx(x + 5)}" y="${middle + 4}">${label}</text>`
+      : EMPTY_HTML
   if (kind !== 'dead') {
     const height = HEIGHTS[kind]
     return html`<g>${title}<rect class="node-${kind}" x="${x}" y="${middle - height / 2}" width="${width}" height="${height}"/>${text}</g>
 `
   }
-  return html`<g>${title}<line class="node-dead" x1="${x}" x2="${rounded(x + width)}" y1="${middle}" y2="${middle}"/>${stretch.fromNs < axis.fromNs ? NOTHING : html`<path class="cross" d="M${rounded(x - 4)},${middle - 4}l8,8m0,-8l-8,8"/>`}${text === NOTHING ? NOTHING : html`<text class="on-dead" x="${rounded(x + 9)}" y="${middle - 3}">${words}</text>`}</g>
+  return html`<g>${title}<line class="node-dead" x1="${x}" x2="${roundPx(x + width)}" y1="${middle}" y2="${middle}"/>${interval.fromNs < axis.fromNs ? EMPTY_HTML : html`<path class="cross" d="M${roundPx(x - 4)},${middle - 4}l8,8m0,-8l-8,8"/>`}${text === EMPTY_HTML ? EMPTY_HTML : html`<text class="on-dead" x="${roundPx(x + 9)}" y="${middle - 3}">${label}</text>`}</g>
 `
 }
 
-type Kind = 'lead' | 'seek' | 'plain' | 'none' | 'asleep' | 'starting' | 'dead'
+type BarKind = 'lead' | 'seek' | 'plain' | 'none' | 'asleep' | 'starting' | 'dead'
 
-const HEIGHTS: Readonly<Record<Exclude<Kind, 'dead'>, number>> = { lead: 18, seek: 18, plain: 8, none: 4, asleep: 12, starting: 8 }
+const HEIGHTS: Readonly<Record<Exclude<BarKind, 'dead'>, number>> = { lead: 18, seek: 18, plain: 8, none: 4, asleep: 12, starting: 8 }
 
-function kindOf({ state, weight }: NodeStretch): Kind {
+function kindOf({ state, weight }: NodeInterval): BarKind {
   if (state === 'live') return weight
   return state === 'restarting' ? 'starting' : state
 }
 
-function wordsOf(id: string, { state, weight, role, fromNs }: NodeStretch, toNs: number, { leaders, termWord }: Led): string {
+function intervalLabel(
+  id: string,
+  { state, weight, role, fromNs }: NodeInterval,
+  toNs: number,
+  { leaders, termWord }: LeaderHistory,
+): string {
   if (state !== 'live') return state
   const word = role ?? 'live'
   if (weight !== 'lead') return word
-  // The sample that names the leader may come a moment after the one that shows its face.
-  const leader = at(leaders, toNs - 1) ?? at(leaders, fromNs)
+  // The sample that names the leader may arrive slightly after the node's status sample.
+  const leader = stateAt(leaders, toNs - 1) ?? stateAt(leaders, fromNs)
   return leader?.leader === id && leader.term !== null ? `${word}, ${termWord} ${leader.term}` : word
 }

@@ -1,37 +1,37 @@
-/** A picture of lanes over one time axis: names on the left, the axis above, rules of moments through all of it. */
-import { type Axis, GUTTER, PICTURE_WIDTH, rounded } from './axis.ts'
-import { cut, type Html, html, NOTHING } from './html.ts'
+/** Draws an SVG chart of labelled lanes over a shared time axis, with vertical rules at marked times. */
+import { GUTTER, PICTURE_WIDTH, roundPx, type TimeAxis } from './axis.ts'
+import { EMPTY_HTML, type Html, html, truncateText } from './html.ts'
 
-export interface Row {
+export interface ChartRow {
   readonly label: string
-  /** Who that is, behind it. */
+  /** A role, shown after the label. */
   readonly who?: string
   readonly height: number
-  /** What stands in the row; `y` is its upper edge. */
+  /** Draws the row's content. `y` is its top edge. */
   draw(y: number): Html
 }
 
-export interface Rule {
+export interface ChartRule {
   readonly atNs: number
   readonly kind: 'fault' | 'undone' | 'told'
 }
 
-export interface Picture {
-  /** Names the picture for who cannot see it. */
+export interface LaneChart {
+  /** The accessible name, for screen readers. */
   readonly title: string
   readonly description: string
-  readonly axis: Axis
-  readonly rows: readonly Row[]
-  readonly rules: readonly Rule[]
-  /** Over everything, once the rows are placed: `yOf` is the middle of a row by its label. */
+  readonly axis: TimeAxis
+  readonly rows: readonly ChartRow[]
+  readonly rules: readonly ChartRule[]
+  /** Draws an overlay on top of the rows. `yOf` returns the vertical centre of the row with a given label. */
   over?(yOf: (label: string) => number | null): Html
 }
 
 const AXIS_HEIGHT = 22
-/** Of a label; the whole name stands in its title. */
-const LONGEST_LABEL = 14
+/** A longer label is truncated, and shown in full as a tooltip. */
+const MAX_LABEL_CHARS = 14
 
-export function picture({ title, description, axis, rows, rules, over }: Picture): Html {
+export function renderLaneChart({ title, description, axis, rows, rules, over }: LaneChart): Html {
   const tops: number[] = []
   let y = AXIS_HEIGHT
   for (const row of rows) {
@@ -41,17 +41,17 @@ export function picture({ title, description, axis, rows, rules, over }: Picture
   const middles = new Map(rows.map((row, i) => [row.label, (tops[i] ?? 0) + row.height / 2]))
   const height = y + 4
   return html`<svg class="picture" viewBox="0 0 ${PICTURE_WIDTH} ${height}" role="img" aria-label="${`${title}. ${description}`}" xmlns="http://www.w3.org/2000/svg">
-${rows.map((row, i) => (i % 2 === 1 ? stripe(tops[i] ?? 0, row.height) : NOTHING))}
+${rows.map((row, i) => (i % 2 === 1 ? stripe(tops[i] ?? 0, row.height) : EMPTY_HTML))}
 ${axis.ticks.map(({ atNs, label }) => tick(axis.x(atNs), label, height))}
 ${rules.map(({ atNs, kind }) => html`<line class="rule-${kind}" x1="${axis.x(atNs)}" x2="${axis.x(atNs)}" y1="${AXIS_HEIGHT - 4}" y2="${height}"/>`)}
 ${rows.map(
   (row, i) => html`<g>${labelOf(row, tops[i] ?? 0)}${row.draw(tops[i] ?? 0)}</g>
 `,
-)}${over?.((label) => middles.get(label) ?? null) ?? NOTHING}</svg>`
+)}${over?.((label) => middles.get(label) ?? null) ?? EMPTY_HTML}</svg>`
 }
 
 function stripe(y: number, height: number): Html {
-  return html`<rect class="stripe" x="0" y="${rounded(y)}" width="${PICTURE_WIDTH}" height="${height}"/>
+  return html`<rect class="stripe" x="0" y="${roundPx(y)}" width="${PICTURE_WIDTH}" height="${height}"/>
 `
 }
 
@@ -60,15 +60,14 @@ function tick(x: number, label: string, height: number): Html {
 `
 }
 
-function labelOf({ label: name, who, height }: Row, y: number): Html {
+function labelOf({ label: name, who, height }: ChartRow, y: number): Html {
   const label = who === undefined ? name : `${name} ${who}`
-  const shown = cut(label, LONGEST_LABEL)
-  const whole = shown === label ? NOTHING : html`<title>${label}</title>`
-  return html`<text class="lane-label" x="${GUTTER - 10}" y="${rounded(y + height / 2 + 4)}" text-anchor="end">${shown}${whole}</text>`
+  const shown = truncateText(label, MAX_LABEL_CHARS)
+  const tooltip = shown === label ? EMPTY_HTML : html`<title>${label}</title>`
+  return html`<text class="lane-label" x="${GUTTER - 10}" y="${roundPx(y + height / 2 + 4)}" text-anchor="end">${shown}${tooltip}</text>`
 }
 
-/** A bar from one moment to another, never thinner than `least`. */
-export function bar(axis: Axis, fromNs: number, toNs: number, least = 1): { readonly x: number; readonly width: number } {
+export function barExtent(axis: TimeAxis, fromNs: number, toNs: number, minWidth = 1): { readonly x: number; readonly width: number } {
   const x = axis.x(fromNs)
-  return { x, width: rounded(Math.max(least, axis.x(toNs) - x)) }
+  return { x, width: roundPx(Math.max(minWidth, axis.x(toNs) - x)) }
 }

@@ -1,15 +1,15 @@
-/** How many operations ended and how long answers took, over time: drawn by Observable Plot, coloured by the page. */
+/** Report section with the throughput and latency plots. Observable Plot draws them, and the page's CSS colours them. */
 import { areaY, dot, gridY, lineY, type Markish, plot, rectY, ruleX, ruleY } from '@observablehq/plot'
-import type { Pace, Recording } from '../recording/types.ts'
+import type { ReportData, ThroughputBucket } from '../recording/types.ts'
 import { GUTTER, PICTURE_WIDTH } from './axis.ts'
-import { type Html, html, NOTHING } from './html.ts'
-import { htmlOf, SvgDocument } from './svg-tree.ts'
+import { EMPTY_HTML, type Html, html } from './html.ts'
+import { SvgDocument, svgToHtml } from './svg-tree.ts'
 
 const HEIGHT = 170
 
-export function plots({ pace, story, endNs, clients }: Recording): Html {
+export function throughputLatencySection({ pace, story, endNs, clients }: ReportData): Html {
   const total = clients.reduce((sum, { counts }) => sum + counts.ok + counts.fail + counts.info, 0)
-  if (total === 0) return NOTHING
+  if (total === 0) return EMPTY_HTML
   const faults = story.marks.filter(({ kind }) => kind === 'fault').map(({ atNs }) => atNs / 1e9)
   const marks = faults.length > 60 ? [] : [ruleX(faults, { stroke: 'var(--fault)', strokeDasharray: '2,3', strokeOpacity: 0.7 })]
   return html`<section id="load" aria-labelledby="load-title"><h2 id="load-title">Throughput and latency</h2>
@@ -17,7 +17,7 @@ export function plots({ pace, story, endNs, clients }: Recording): Html {
 ${throughput(pace, endNs, marks)}</figure>
 ${
   pace.every(({ p50Ms }) => p50Ms === null)
-    ? NOTHING
+    ? EMPTY_HTML
     : html`<figure><figcaption>Time to an answer, milliseconds, of those answered ok: median as a line, 99th percentile dashed</figcaption>
 ${latency(pace, endNs, marks)}</figure>`
 }
@@ -31,14 +31,14 @@ interface Column {
   readonly high: number
 }
 
-function throughput(pace: readonly Pace[], endNs: number, marks: readonly Markish[]): Html {
-  const columns = (below: (one: Pace) => number, count: (one: Pace) => number): readonly Column[] =>
+function throughput(pace: readonly ThroughputBucket[], endNs: number, marks: readonly Markish[]): Html {
+  const columns = (below: (bucket: ThroughputBucket) => number, count: (bucket: ThroughputBucket) => number): readonly Column[] =>
     pace
-      .filter((one) => count(one) > 0)
-      .map((one) => {
-        const seconds = Math.max(1e-3, (one.toNs - one.fromNs) / 1e9)
-        const low = below(one) / seconds
-        return { from: one.fromNs / 1e9, to: one.toNs / 1e9, low, high: low + count(one) / seconds }
+      .filter((bucket) => count(bucket) > 0)
+      .map((bucket) => {
+        const seconds = Math.max(1e-3, (bucket.toNs - bucket.fromNs) / 1e9)
+        const low = below(bucket) / seconds
+        return { from: bucket.fromNs / 1e9, to: bucket.toNs / 1e9, low, high: low + count(bucket) / seconds }
       })
   const layer = (data: readonly Column[], fill: string): Markish =>
     rectY(data, { x1: 'from', x2: 'to', y1: 'low', y2: 'high', fill, insetRight: 0.5 })
@@ -69,7 +69,7 @@ function throughput(pace: readonly Pace[], endNs: number, marks: readonly Markis
   ])
 }
 
-function latency(pace: readonly Pace[], endNs: number, marks: readonly Markish[]): Html {
+function latency(pace: readonly ThroughputBucket[], endNs: number, marks: readonly Markish[]): Html {
   const points = pace.map(({ fromNs, toNs, p50Ms, p99Ms }) => ({
     at: (fromNs + toNs) / 2e9,
     p50: p50Ms === null ? Number.NaN : Math.max(p50Ms, 0.01),
@@ -84,7 +84,7 @@ function latency(pace: readonly Pace[], endNs: number, marks: readonly Markish[]
       areaY(points, { x: 'at', y1: 'p50', y2: 'p99', fill: 'var(--ok)', fillOpacity: 0.18 }),
       lineY(points, { x: 'at', y: 'p99', stroke: 'currentColor', strokeDasharray: '4,3', strokeWidth: 1 }),
       lineY(points, { x: 'at', y: 'p50', stroke: 'var(--ok-line)', strokeWidth: 2 }),
-      // A single point has no line.
+      // Draw dots too, because an isolated point has no line segment.
       dot(answered, { x: 'at', y: 'p50', r: 1.8, fill: 'var(--ok-line)' }),
       dot(answered, { x: 'at', y: 'p99', r: 1.4, fill: 'currentColor' }),
       ...marks,
@@ -105,5 +105,5 @@ function draw(label: string, endNs: number, y: Readonly<Record<string, unknown>>
     y,
     marks: [gridY({ strokeOpacity: 0.15 }), ...marks],
   })
-  return htmlOf(picture)
+  return svgToHtml(picture)
 }

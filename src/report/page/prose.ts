@@ -1,35 +1,38 @@
-/** A lesson as HTML: headings, paragraphs, lists, tables, quotes, code, emphasis, links. Everything else is text. */
-import { type Block, readBlocks } from '../../markdown/blocks.ts'
-import { frontLines, splitLines } from '../../markdown/lines.ts'
-import { type Html, html, NOTHING } from './html.ts'
+/**
+ * Renders a lesson's Markdown as HTML: headings, paragraphs, lists, tables, quotes, code, emphasis and links. Anything else becomes plain
+ * text.
+ */
+import { type MarkdownBlock, readBlocks } from '../../markdown/blocks.ts'
+import { findFrontMatter, splitLines } from '../../markdown/lines.ts'
+import { EMPTY_HTML, type Html, html } from './html.ts'
 
 export interface FenceText {
   readonly info: string
-  /** In the file, from 1. */
+  /** One-based line number in the file. */
   readonly line: number
   readonly body: readonly string[]
 }
 
 type DrawFence = (fence: FenceText) => Html | null
 
-/** `fence` draws the blocks that mean something, wherever they stand; null for those that are only code. */
-export function prose(text: string, fence: DrawFence): Html {
+/** `fence` renders special fenced blocks at any nesting depth, and returns null for ordinary code. */
+export function renderMarkdown(text: string, fence: DrawFence): Html {
   const lines = splitLines(text)
-  const front = frontLines(lines)
+  const front = findFrontMatter(lines)
   const begin = front?.closed === true ? front.end : 0
-  return drawn(readBlocks(lines.slice(begin)), ({ line, ...rest }) => fence({ ...rest, line: line + begin }))
+  return renderBlocks(readBlocks(lines.slice(begin)), ({ line, ...rest }) => fence({ ...rest, line: line + begin }))
 }
 
-function drawn(blocks: readonly Block[], fence: DrawFence): Html {
-  return html`${blocks.map((block) => blockOf(block, fence))}`
+function renderBlocks(blocks: readonly MarkdownBlock[], fence: DrawFence): Html {
+  return html`${blocks.map((block) => renderBlock(block, fence))}`
 }
 
-function blockOf(block: Block, fence: DrawFence): Html {
+function renderBlock(block: MarkdownBlock, fence: DrawFence): Html {
   switch (block.kind) {
     case 'heading':
-      return headingOf(block.level, block.text)
+      return renderHeading(block.level, block.text)
     case 'paragraph':
-      return html`<p>${inline(block.text)}</p>
+      return html`<p>${renderInline(block.text)}</p>
 `
     case 'fence': {
       const { info, line, body } = block
@@ -38,10 +41,10 @@ function blockOf(block: Block, fence: DrawFence): Html {
     case 'code':
       return code(block.body)
     case 'quote':
-      return html`<blockquote>${drawn(block.blocks, fence)}</blockquote>`
+      return html`<blockquote>${renderBlocks(block.blocks, fence)}</blockquote>`
     case 'list': {
       const items = block.items.map(
-        (item) => html`<li>${itemOf(item.blocks, fence)}</li>
+        (item) => html`<li>${renderListItem(item.blocks, fence)}</li>
 `,
       )
       return block.ordered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`
@@ -50,9 +53,9 @@ function blockOf(block: Block, fence: DrawFence): Html {
       return table(block.rows)
     case 'rule':
       return html`<hr/>`
-    // A comment is for those who write the lesson.
+    // HTML blocks are comments for the lesson's author, and are omitted.
     case 'html':
-      return NOTHING
+      return EMPTY_HTML
   }
 }
 
@@ -60,9 +63,9 @@ function code(body: readonly string[]): Html {
   return html`<pre><code>${body.join('\n')}</code></pre>`
 }
 
-function headingOf(level: number, text: string): Html {
-  // The page's own title is the first level, its sections the second.
-  const content = inline(text)
+function renderHeading(level: number, text: string): Html {
+  // Shift headings down two levels, because the page uses h1 and h2 itself.
+  const content = renderInline(text)
   switch (level) {
     case 1:
       return html`<h3 class="lesson-title">${content}</h3>
@@ -79,16 +82,16 @@ function headingOf(level: number, text: string): Html {
   }
 }
 
-/** An item of one paragraph is its words alone. */
-function itemOf(blocks: readonly Block[], fence: DrawFence): Html {
+/** A single-paragraph item is rendered without `<p>`. */
+function renderListItem(blocks: readonly MarkdownBlock[], fence: DrawFence): Html {
   const [first] = blocks
-  return blocks.length === 1 && first?.kind === 'paragraph' ? inline(first.text) : drawn(blocks, fence)
+  return blocks.length === 1 && first?.kind === 'paragraph' ? renderInline(first.text) : renderBlocks(blocks, fence)
 }
 
 function table([head = [], ...body]: readonly (readonly string[])[]): Html {
-  return html`<table><thead><tr>${head.map((cell) => html`<th scope="col">${inline(cell)}</th>`)}</tr></thead>
+  return html`<table><thead><tr>${head.map((cell) => html`<th scope="col">${renderInline(cell)}</th>`)}</tr></thead>
 <tbody>${body.map(
-    (row) => html`<tr>${head.map((_, i) => html`<td>${inline(row[i] ?? '')}</td>`)}</tr>
+    (row) => html`<tr>${head.map((_, i) => html`<td>${renderInline(row[i] ?? '')}</td>`)}</tr>
 `,
   )}</tbody></table>`
 }
@@ -96,22 +99,22 @@ function table([head = [], ...body]: readonly (readonly string[])[]): Html {
 const INLINE =
   /(?<ticks>`+)(?<code>[^`].*?|)\k<ticks>(?!`)|\*\*(?<strong>\S(?:[^*]*\S)?)\*\*|(?<![\w*])\*(?<em>\S(?:[^*]*\S)?)\*(?!\w)|(?<!\w)_(?<em2>\S(?:[^_]*\S)?)_(?!\w)|\[(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/gs
 
-/** Emphasis, code and links. A link that is no web address or place on the page is its words alone. */
-export function inline(text: string): Html {
+/** Renders emphasis, code and links. A link that is not http(s) becomes plain text. */
+export function renderInline(text: string): Html {
   const parts: Html[] = []
   let at = 0
   for (const found of text.matchAll(INLINE)) {
-    parts.push(html`${text.slice(at, found.index)}`, marked(found.groups ?? {}))
+    parts.push(html`${text.slice(at, found.index)}`, renderInlineMatch(found.groups ?? {}))
     at = found.index + found[0].length
   }
   return html`${parts}${text.slice(at)}`
 }
 
-function marked({ code, strong, em, em2, label, target }: Readonly<Record<string, string | undefined>>): Html {
+function renderInlineMatch({ code, strong, em, em2, label, target }: Readonly<Record<string, string | undefined>>): Html {
   if (code !== undefined) return html`<code>${code}</code>`
-  if (strong !== undefined) return html`<strong>${inline(strong)}</strong>`
+  if (strong !== undefined) return html`<strong>${renderInline(strong)}</strong>`
   const emphasis = em ?? em2
-  if (emphasis !== undefined) return html`<em>${inline(emphasis)}</em>`
-  if (label === undefined || target === undefined) return NOTHING
-  return /^https?:\/\//.test(target) ? html`<a href="${target}" rel="noreferrer">${inline(label)}</a>` : html`${inline(label)}`
+  if (emphasis !== undefined) return html`<em>${renderInline(emphasis)}</em>`
+  if (label === undefined || target === undefined) return EMPTY_HTML
+  return /^https?:\/\//.test(target) ? html`<a href="${target}" rel="noreferrer">${renderInline(label)}</a>` : html`${renderInline(label)}`
 }

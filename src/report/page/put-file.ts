@@ -1,19 +1,19 @@
-/** A page takes its place at once: whoever looks at the file meanwhile sees the old page or the new one. */
+/** Replaces a page atomically, so that a concurrent reader sees either the old or the new version. */
 import { lstatSync, realpathSync, statSync, writeFileSync } from 'node:fs'
-import { replaceFile } from '../../host/whole-file.ts'
+import { writeFileAtomically } from '../../host/whole-file.ts'
 
-/** A link stays a link. A pipe or a device is written to, not replaced. */
-export function putFile(file: string, text: string): void {
-  const place = placeOf(file)
-  if (place === null) {
+/** A symlink is preserved and its target replaced. A pipe or device is written to directly. */
+export function writePageFile(file: string, text: string): void {
+  const target = replaceableTarget(file)
+  if (target === null) {
     writeFileSync(file, text)
     return
   }
-  replaceFile(place, text)
+  writeFileAtomically(target, text)
 }
 
-/** The plain file that is meant, or that nothing is there yet; null where something else stands. */
-function placeOf(file: string): string | null {
+/** Returns the path to replace (a regular or missing file), or null for any other kind of file. */
+function replaceableTarget(file: string): string | null {
   if (lstatSync(file, { throwIfNoEntry: false }) === undefined) return file
   return statSync(file, { throwIfNoEntry: false })?.isFile() === true ? realpathSync(file) : null
 }

@@ -1,9 +1,12 @@
-/** What a page can do beyond being read, where scripts run: copy the command, widen a picture, leave out types of messages, mark what was before and after one, show all on paper. */
-import { PLACED_LOAD_CLIENTS } from '../../machine/event-names.ts'
+/**
+ * The page's optional script: copy buttons, chart zoom, message type filters, happens-before highlighting, and expanding all details for
+ * printing.
+ */
+import { MAX_TRACKED_LOAD_CLIENTS } from '../../machine/event-names.ts'
 import { Html } from './html.ts'
 
-/** Plain, and without a sign that XML would read as markup. */
-export const SCRIPT = new Html(`
+/** The script must not contain `<` or `&`, so that the page stays well-formed XML. */
+export const PAGE_SCRIPT = new Html(`
 'use strict';
 (function () {
   var make = function (name, text, attributes) {
@@ -63,7 +66,7 @@ export const SCRIPT = new Html(`
     });
   };
   // Of a load only the first clients have a place in the stamps of others.
-  var hasPlace = function (name) { return !(name.charAt(0) === 'l' ? read(name).id.slice(1) > ${PLACED_LOAD_CLIENTS} : false); };
+  var hasPlace = function (name) { return !(name.charAt(0) === 'l' ? read(name).id.slice(1) > ${MAX_TRACKED_LOAD_CLIENTS} : false); };
   document.querySelectorAll('.moment').forEach(function (moment) {
     var messages = Array.from(moment.querySelectorAll('[data-stamp]'));
     if (messages.length === 0) return;

@@ -1,16 +1,15 @@
-/** How something ended, as a sign with a word: never by colour alone. */
+/** Renders a status as a glyph and a label, so that it never depends on colour alone. */
 import { type Html, html } from './html.ts'
 
-export type Tone = 'good' | 'bad' | 'open' | 'quiet'
+export type BadgeTone = 'good' | 'bad' | 'open' | 'quiet'
 
-const SIGNS: Readonly<Record<Tone, string>> = { good: '✓', bad: '✗', open: '?', quiet: '–' }
+const GLYPHS: Readonly<Record<BadgeTone, string>> = { good: '✓', bad: '✗', open: '?', quiet: '–' }
 
-export function sign(tone: Tone, word: string): Html {
-  return html`<span class="sign sign-${tone}"><span aria-hidden="true">${SIGNS[tone]}</span> ${word}</span>`
+export function statusBadge(tone: BadgeTone, label: string): Html {
+  return html`<span class="sign sign-${tone}"><span aria-hidden="true">${GLYPHS[tone]}</span> ${label}</span>`
 }
 
-/** Of a block, a suite, a command. */
-export function toneOf(status: string): Tone {
+export function badgeToneOf(status: string): BadgeTone {
   switch (status) {
     case 'passed':
     case 'valid':

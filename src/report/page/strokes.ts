@@ -1,13 +1,19 @@
-/** How a type of message is drawn, the same in all windows of a page: a colour for each family (`append`, `append-reply`: the first word), dashes for its later members and where colours come round again. */
+/**
+ * Assigns a line style to each message type, consistently across a page. Types with the same first word (`append`, `append-reply`) share a
+ * colour. Dash patterns distinguish them, and also families that reuse a colour.
+ */
 
-/** Colours there are; the last, faint one is for the busiest family, which would hide all others. */
+/** Number of colours. The last one is faint and goes to the busiest family, which would otherwise hide the rest. */
 const COLOURS = 8
 const DASHES = 3
 
-export type Strokes = ReadonlyMap<string, string>
+export type MessageStrokes = ReadonlyMap<string, string>
 
-/** Class names by type, the first of them its own: two types may be drawn alike. `counts`: how many there are of each. */
-export function strokesOf(counts: ReadonlyMap<string, number>): Strokes {
+/**
+ * Returns the CSS classes of each type. The first class is unique to the type, since two types may look alike. `counts` holds the messages
+ * per type.
+ */
+export function assignStrokes(counts: ReadonlyMap<string, number>): MessageStrokes {
   const types = [...counts.keys()].sort()
   const families = new Map<string, string[]>()
   for (const type of types) {
@@ -17,11 +23,11 @@ export function strokesOf(counts: ReadonlyMap<string, number>): Strokes {
   const total = (members: readonly string[]): number => members.reduce((sum, type) => sum + (counts.get(type) ?? 0), 0)
   const [busiest, ...others] = [...families].sort(([a, one], [b, two]) => total(two) - total(one) || (a < b ? -1 : 1))
   const strokes = new Map<string, string>()
-  const paint = (members: readonly string[], colour: number, again = 0): void => {
+  const assign = (members: readonly string[], colour: number, paletteRound = 0): void => {
     for (const [i, type] of members.entries())
-      strokes.set(type, `t${types.indexOf(type)} m${colour} d${again * DASHES + Math.min(i, DASHES - 1)}`)
+      strokes.set(type, `t${types.indexOf(type)} m${colour} d${paletteRound * DASHES + Math.min(i, DASHES - 1)}`)
   }
-  if (busiest !== undefined) paint(busiest[1], others.length === 0 ? 0 : COLOURS - 1)
-  for (const [i, [, members]] of others.entries()) paint(members, i % (COLOURS - 1), Math.min(1, Math.floor(i / (COLOURS - 1))))
+  if (busiest !== undefined) assign(busiest[1], others.length === 0 ? 0 : COLOURS - 1)
+  for (const [i, [, members]] of others.entries()) assign(members, i % (COLOURS - 1), Math.min(1, Math.floor(i / (COLOURS - 1))))
   return strokes
 }

@@ -1,4 +1,4 @@
-/** How the page looks, in light, in dark, on paper. Every colour is a variable, and none of them says anything that a shape or a word does not say too. */
+/** The page's CSS for light, dark and print. Every colour is a variable, and no information is conveyed by colour alone. */
 import { Html } from './html.ts'
 
 const LIGHT = `--ground:#fff;--text:#1c2128;--faint:#5a6472;--line:#d5dae1;--stripe:#f5f7f9;--panel:#f5f7f9;--link:#0b57d0;--focus:#0b57d0;
@@ -34,7 +34,7 @@ figure{margin:.6rem 0}.key::before{content:"";display:inline-block;width:.8em;he
 .sides{display:flex;flex-wrap:wrap;gap:8px 28px;padding:0;list-style:none}.side{border:2px solid var(--line);border-radius:10px;padding:2px 14px}.side p{margin:.2rem 0}.side-good{border-color:var(--good)}.side-bad{border-color:var(--bad)}.side-open{border-color:var(--open)}
 .tools{display:flex;flex-wrap:wrap;gap:8px;align-items:center;margin:.4rem 0}button{font:inherit;font-size:.88em;color:inherit;background:var(--panel);border:1px solid var(--line);border-radius:5px;padding:2px 10px;cursor:pointer}button[aria-pressed]{display:flex;align-items:center;gap:5px;background:none}button[aria-pressed=false]{opacity:.5;text-decoration:line-through}`
 
-const PICTURES = `.scroll{overflow-x:auto}.picture,.plot{display:block;width:100%;min-width:720px;height:auto;color:var(--text)}.swatch{flex:none}
+const CHARTS = `.scroll{overflow-x:auto}.picture,.plot{display:block;width:100%;min-width:720px;height:auto;color:var(--text)}.swatch{flex:none}
 svg text{font:11px system-ui,sans-serif;fill:var(--text)}svg .tick-label{fill:var(--faint);font-size:10.5px}.lane-label{font-weight:600}
 .tick{stroke:var(--line);stroke-width:.6}.stripe{fill:var(--stripe)}
 .rule-fault{stroke:var(--fault);stroke-dasharray:3 3;stroke-width:.9;opacity:.75}.rule-undone{stroke:var(--undone);stroke-dasharray:1 4;opacity:.8}.rule-told{stroke:var(--faint)}
@@ -48,13 +48,13 @@ svg text{font:11px system-ui,sans-serif;fill:var(--text)}svg .tick-label{fill:va
 .m[data-stamp]{cursor:pointer}.m.before{stroke-width:2.6;stroke-dasharray:none}.m.after{stroke-width:2.6;stroke-dasharray:1 4;stroke-linecap:round}.m.beside{opacity:.3}.m.chosen{stroke-width:5;stroke-dasharray:none}.said circle{fill:var(--text)}svg .said text{font-size:10px;paint-order:stroke;stroke:var(--ground);stroke-width:3px}
 .plot text{fill:currentColor}.cursor{stroke:var(--text);stroke-width:1}`
 
-const PAPER = `@media print{body{max-width:none;padding:0;font-size:10.5pt}nav,.tools,.skip,.again button{display:none}.scroll{overflow:visible}.picture,.plot{min-width:0}section{break-inside:auto}svg,table,.block,.command{break-inside:avoid}details::details-content{content-visibility:visible;display:block;height:auto}*{print-color-adjust:exact;-webkit-print-color-adjust:exact}}`
+const PRINT = `@media print{body{max-width:none;padding:0;font-size:10.5pt}nav,.tools,.skip,.again button{display:none}.scroll{overflow:visible}.picture,.plot{min-width:0}section{break-inside:auto}svg,table,.block,.command{break-inside:avoid}details::details-content{content-visibility:visible;display:block;height:auto}*{print-color-adjust:exact;-webkit-print-color-adjust:exact}}`
 
-export const STYLES = new Html(
-  `:root{${LIGHT}}@media (prefers-color-scheme:dark){:root{${DARK}}}@media print{:root{${LIGHT}}}\n${TEXT}\n${PICTURES}\n${PAPER}`,
+export const PAGE_STYLES = new Html(
+  `:root{${LIGHT}}@media (prefers-color-scheme:dark){:root{${DARK}}}@media print{:root{${LIGHT}}}\n${TEXT}\n${CHARTS}\n${PRINT}`,
 )
 
-/** Hatches for what colours say, once for all pictures of the page. */
-export const PATTERNS = new Html(
+/** SVG hatch patterns that back up the health colours, defined once for all charts. */
+export const HATCH_PATTERNS = new Html(
   `<svg width="0" height="0" style="position:absolute" aria-hidden="true" xmlns="http://www.w3.org/2000/svg"><defs><pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7" stroke="#000" stroke-opacity=".3" stroke-width="2"/></pattern><pattern id="crossed" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7M0,0H7" stroke="#000" stroke-opacity=".35" stroke-width="1.6"/></pattern></defs></svg>`,
 )

@@ -1,7 +1,4 @@
-/**
- * The little of a document that the plotting library needs to build a picture where there is no browser: elements with attributes, text and
- * order. A whole DOM would weigh as much as the library itself.
- */
+/** The minimal DOM that Observable Plot needs to build an SVG outside a browser. A full DOM package would be as large as Plot itself. */
 import { type Html, Html as HtmlValue, html } from './html.ts'
 
 class SvgText {
@@ -60,7 +57,7 @@ class SvgElement {
     const attributes = [...this.#attributes].map(([name, value]) => html` ${new HtmlValue(name)}="${value}"`)
     const inside = this.#children.map((child) => child.toHtml())
     const name = new HtmlValue(this.name)
-    // The library brings rules for the whole page in a style of its own; the page has its own.
+    // Drop Plot's own style element, whose rules would apply to the whole page.
     return this.name === 'style' ? html`` : html`<${name}${attributes}>${inside}</${name}>`
   }
 }
@@ -77,8 +74,7 @@ export class SvgDocument {
   }
 }
 
-/** What the library made out of such a document. */
-export function htmlOf(element: unknown): Html {
+export function svgToHtml(element: unknown): Html {
   if (!(element instanceof SvgElement)) throw new Error('the plot was drawn into another document')
   return element.toHtml()
 }

@@ -1,8 +1,8 @@
-/** A page is made in a thread of its own: reading a long run and drawing it must not hold up a lab that is running. */
+/** Worker thread that renders a page, so that reading a long run does not block a running lab. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../../machine/assert.ts'
-import { pageOfRun } from './fitted.ts'
-import { putFile } from './put-file.ts'
+import { renderPageWithinLimit } from './fitted.ts'
+import { writePageFile } from './put-file.ts'
 
 export interface PageRequest {
   readonly folder: string
@@ -11,6 +11,6 @@ export interface PageRequest {
 
 const { folder, file } = workerData as PageRequest
 assert(parentPort !== null, 'the page worker runs in a thread')
-const text = await pageOfRun(folder)
-putFile(file, text)
+const text = await renderPageWithinLimit(folder)
+writePageFile(file, text)
 parentPort.postMessage(Buffer.byteLength(text))

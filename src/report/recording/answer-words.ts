@@ -1,27 +1,27 @@
-/** An answer from the stream as a terminal prints it: `ok killed n3; undo: restart n3`, `ok 7`, or the value alone. */
-import { type Fields, listOf, textOf } from './json-lines.ts'
+/** Formats a recorded answer as the terminal prints it: `ok killed n3; undo: restart n3`, `ok 7`, or just the value. */
+import { asArray, asString, type JsonObject } from './json-lines.ts'
 
-/** These say what became of the value, and so `ok` before it. */
-const CHANGING = ['add', 'mul', 'append']
+/** Commands that return the new value, which is printed after `ok`. */
+const UPDATE_COMMANDS = ['add', 'mul', 'append']
 
-export function answerWords(command: string, answer: Fields): string {
+export function formatRecordedAnswer(command: string, answer: JsonObject): string {
   const { status, code, text, value } = answer
-  const [, asked = ''] = /^(?:at \S+ +)*(\S+)/.exec(command.trim()) ?? []
-  if (status === 'ok' && asked === 'get') return valuesOf(answer).map(stored).join(' | ')
-  if (status === 'ok' && typeof value === 'string') return CHANGING.includes(asked) ? `ok ${value}` : value
-  const words = [textOf(status) ?? '', textOf(code)].filter((word) => word !== null && word !== '').join(' ')
-  const why = textOf(text)
-  if (why === null || why === '') return words
-  return status === 'ok' ? `${words} ${why}` : `${words}: ${why}`
+  const [, commandName = ''] = /^(?:at \S+ +)*(\S+)/.exec(command.trim()) ?? []
+  if (status === 'ok' && commandName === 'get') return valuesOf(answer).map(formatValue).join(' | ')
+  if (status === 'ok' && typeof value === 'string') return UPDATE_COMMANDS.includes(commandName) ? `ok ${value}` : value
+  const prefix = [asString(status) ?? '', asString(code)].filter((word) => word !== null && word !== '').join(' ')
+  const why = asString(text)
+  if (why === null || why === '') return prefix
+  return status === 'ok' ? `${prefix} ${why}` : `${prefix}: ${why}`
 }
 
-function valuesOf({ value, siblings }: Fields): readonly (string | null)[] {
-  const several = listOf(siblings).filter((one) => typeof one === 'string')
-  return several.length > 1 ? several.sort() : [textOf(value)]
+function valuesOf({ value, siblings }: JsonObject): readonly (string | null)[] {
+  const values = asArray(siblings).filter((one) => typeof one === 'string')
+  return values.length > 1 ? values.sort() : [asString(value)]
 }
 
-/** The text "none" and the empty text are not absence, and must not look like it. */
-function stored(value: string | null): string {
+/** Quotes the strings "none" and "", so that they do not look like a missing value. */
+function formatValue(value: string | null): string {
   if (value === null) return 'none'
   return value === '' || value === 'none' || /[\x00-\x1f\x7f]/.test(value) ? JSON.stringify(value) : value
 }

@@ -1,121 +1,123 @@
-/** While not all servers reached each other: who stood with whom, who led there, and what a client got on each side in the end. */
+/**
+ * Extracts the periods of network partition from the event stream: the members and leaders of each side, and what clients got there at the
+ * end.
+ */
 import type { EndpointId } from '../../machine/contract.ts'
-import { eventIn } from '../../stream/event-shape.ts'
-import { SILENCE_NS } from '../../stream/ribbon.ts'
+import { validateEvent } from '../../stream/event-shape.ts'
+import { MIN_OUTAGE_NS } from '../../stream/ribbon.ts'
 import { emptyScene, reduceScene, type Scene } from '../../stream/scene.ts'
-import { type SideAnswer, sideAnswer } from '../../stream/side-answer.ts'
-import { type Side, sidesOf } from '../../stream/sides.ts'
-import type { Fields } from './json-lines.ts'
-import { Newest } from './newest.ts'
+import { type SideAvailability, sideAvailabilityOf } from '../../stream/side-answer.ts'
+import { type NetworkSide, networkSidesOf } from '../../stream/sides.ts'
+import type { JsonObject } from './json-lines.ts'
+import { TailBuffer } from './newest.ts'
 
-export interface ApartSide extends SideAnswer, Pick<Side, 'groups' | 'shape' | 'helpers'> {
-  /** Those of its processes that did not run. */
+export interface PartitionSide extends SideAvailability, Pick<NetworkSide, 'groups' | 'shape' | 'helpers'> {
+  /** The side's processes that were not running. */
   readonly down: readonly EndpointId[]
 }
 
-export interface ApartStretch {
+export interface PartitionPeriod {
   readonly fromNs: number
   readonly toNs: number
-  readonly sides: readonly ApartSide[]
+  readonly sides: readonly PartitionSide[]
 }
 
-const DRAWN: readonly unknown[] = ['started', 'faces', 'cluster', 'links', 'copies']
+const SCENE_EVENT_TYPES: readonly unknown[] = ['started', 'faces', 'cluster', 'links', 'copies']
 
-/** A time in which the same sides got answers. */
-interface Picture {
+/** A period during which the same sides were available to clients. */
+interface OpenPeriod {
   readonly fromNs: number
-  /** Null until it is known who gets answers. */
+  /** Encodes which sides are available. Null until that is known. */
   readonly answered: string | null
-  /** As it was last, once that was known. */
+  /** The latest scene of the period. */
   readonly scene: Scene
 }
 
-export class Apart {
-  readonly #stretches: Newest<ApartStretch>
+export class PartitionTracker {
+  readonly #periods: TailBuffer<PartitionPeriod>
   #scene: Scene = emptyScene('', [])
-  #picture: Picture = { fromNs: 0, answered: null, scene: this.#scene }
-  /** The one before it, while the same servers stand together: it goes on if the newer one turns out to be a short gap. */
-  #before: Picture | null = null
+  #current: OpenPeriod = { fromNs: 0, answered: null, scene: this.#scene }
+  /** The previous period of the same topology. It resumes if the current one turns out to be a brief gap. */
+  #previous: OpenPeriod | null = null
 
-  constructor(most: number) {
-    this.#stretches = new Newest(most)
+  constructor(maxPeriods: number) {
+    this.#periods = new TailBuffer(maxPeriods)
   }
 
-  hear(fields: Fields): void {
-    const event = DRAWN.includes(fields.type) ? eventIn(fields) : null
+  onEvent(fields: JsonObject): void {
+    const event = SCENE_EVENT_TYPES.includes(fields.type) ? validateEvent(fields) : null
     if (event === null) return
     const before = this.#scene
     this.#scene = reduceScene(before, event)
-    if (standing(before) !== standing(this.#scene)) {
+    if (topologyKey(before) !== topologyKey(this.#scene)) {
       this.#end(event.time)
-      this.#picture = { fromNs: event.time, answered: null, scene: this.#scene }
-    } else this.#look(event.time)
+      this.#current = { fromNs: event.time, answered: null, scene: this.#scene }
+    } else this.#updateAvailability(event.time)
   }
 
-  /** `endNs`: of the run. */
-  all(endNs: number): { readonly stretches: readonly ApartStretch[]; readonly left: number } {
+  all(endNs: number): { readonly stretches: readonly PartitionPeriod[]; readonly left: number } {
     this.#end(endNs)
-    this.#picture = { ...this.#picture, fromNs: endNs }
-    return { stretches: this.#stretches.all, left: this.#stretches.left }
+    this.#current = { ...this.#current, fromNs: endNs }
+    return { stretches: this.#periods.all, left: this.#periods.left }
   }
 
-  /** The same servers stand together; but do the same ones get answers? */
-  #look(atNs: number): void {
-    const [scene, picture, before] = [this.#scene, this.#picture, this.#before]
-    const answered = answeredIn(scene)
+  /** The topology is unchanged: starts a new period if the set of available sides has changed. */
+  #updateAvailability(atNs: number): void {
+    const [scene, current, before] = [this.#scene, this.#current, this.#previous]
+    const answered = availabilityKey(scene)
     if (answered === null) {
-      if (picture.answered === null) this.#picture = { ...picture, scene }
-    } else if (picture.answered === null || picture.answered === answered) this.#picture = { ...picture, answered, scene }
-    else if (atNs - picture.fromNs >= SILENCE_NS) {
-      if (before !== null) this.#push(before, picture.fromNs)
-      this.#before = picture
-      this.#picture = { fromNs: atNs, answered, scene }
+      if (current.answered === null) this.#current = { ...current, scene }
+    } else if (current.answered === null || current.answered === answered) this.#current = { ...current, answered, scene }
+    else if (atNs - current.fromNs >= MIN_OUTAGE_NS) {
+      if (before !== null) this.#push(before, current.fromNs)
+      this.#previous = current
+      this.#current = { fromNs: atNs, answered, scene }
     } else if (before?.answered === answered) {
-      this.#before = null
-      this.#picture = { ...before, scene }
-    } else this.#picture = { ...picture, answered, scene }
+      this.#previous = null
+      this.#current = { ...before, scene }
+    } else this.#current = { ...current, answered, scene }
   }
 
   #end(toNs: number): void {
-    const [picture, before] = [this.#picture, this.#before]
-    this.#before = null
-    if (before === null) this.#push(picture, toNs)
-    else if (toNs - picture.fromNs < SILENCE_NS) this.#push(before, toNs)
+    const [current, before] = [this.#current, this.#previous]
+    this.#previous = null
+    if (before === null) this.#push(current, toNs)
+    else if (toNs - current.fromNs < MIN_OUTAGE_NS) this.#push(before, toNs)
     else {
-      this.#push(before, picture.fromNs)
-      this.#push(picture, toNs)
+      this.#push(before, current.fromNs)
+      this.#push(current, toNs)
     }
   }
 
-  #push({ fromNs, scene }: Picture, toNs: number): void {
+  #push({ fromNs, scene }: OpenPeriod, toNs: number): void {
     const sides = sidesIn(scene)
     if (toNs <= fromNs || sides.every(({ shape }) => shape === 'whole' && sides.length === 1)) return
-    const downIn = ({ groups, helpers }: Side): readonly EndpointId[] =>
+    const downIn = ({ groups, helpers }: NetworkSide): readonly EndpointId[] =>
       scene.nodes.flatMap(({ id, state }) => (state !== 'live' && [...groups.flat(), ...helpers].includes(id) ? [id] : []))
-    const told = sides.map((side): ApartSide => {
+    const described = sides.map((side): PartitionSide => {
       const { groups, shape, helpers } = side
-      return { groups, shape, helpers, down: downIn(side), ...sideAnswer(side, scene) }
+      return { groups, shape, helpers, down: downIn(side), ...sideAvailabilityOf(side, scene) }
     })
-    this.#stretches.push({ fromNs, toNs, sides: told })
+    this.#periods.push({ fromNs, toNs, sides: described })
   }
 }
 
-function sidesIn({ nodes, bent }: Scene): readonly Side[] {
-  return sidesOf(
+function sidesIn({ nodes, bent }: Scene): readonly NetworkSide[] {
+  return networkSidesOf(
     nodes.map(({ id }) => id),
     bent,
   ).sides.filter(({ groups }) => groups.length > 0)
 }
 
-/** Another text whenever somebody else stands together. */
-function standing(scene: Scene): string {
+/** Returns a string that changes whenever the partition's sides change. */
+function topologyKey(scene: Scene): string {
   return sidesIn(scene)
     .map(({ groups }) => groups.map((group) => group.join()).join('-'))
     .join('|')
 }
 
-/** Another text whenever another side gets answers. Null while that is not known of all. */
-function answeredIn(scene: Scene): string | null {
-  const answers = sidesIn(scene).map((side) => sideAnswer(side, scene).answers)
+/** Returns a string that changes whenever a side's availability changes, or null while any side's is unknown. */
+function availabilityKey(scene: Scene): string | null {
+  const answers = sidesIn(scene).map((side) => sideAvailabilityOf(side, scene).answers)
   return answers.includes(null) ? null : answers.join()
 }

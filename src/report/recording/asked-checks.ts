@@ -1,36 +1,39 @@
-/** What was checked on the way: of each check the last word, and before it the last violation, unless it was found valid since. */
-import type { Story } from './types.ts'
+/**
+ * Collects the checks made during a run. For each checker it keeps the latest verdict, and the latest violation unless a valid verdict
+ * followed it.
+ */
+import type { EventSummary } from './types.ts'
 
-type Asked = Story['checks'][number]
+type InterimCheck = EventSummary['checks'][number]
 
-/** Checks and `always` lines have a name each; a lab has fewer. */
-const MOST_NAMES = 200
+/** Limit on the distinct names of checks and `always` lines, far above what a lab uses. */
+const MAX_NAMES = 200
 
-export class AskedChecks {
-  readonly #byName = new Map<string, { readonly last: Asked; readonly violation: Asked | null }>()
-  #left = 0
+export class InterimChecks {
+  readonly #byName = new Map<string, { readonly last: InterimCheck; readonly violation: InterimCheck | null }>()
+  #dropped = 0
 
-  push(asked: Asked): void {
-    const before = this.#byName.get(asked.name)
-    if (before === undefined && this.#byName.size >= MOST_NAMES) {
-      this.#left += 1
+  push(check: InterimCheck): void {
+    const before = this.#byName.get(check.name)
+    if (before === undefined && this.#byName.size >= MAX_NAMES) {
+      this.#dropped += 1
       return
     }
-    const shows = asked.verdict === 'invalid' && asked.witness.length > 0
-    const violation = shows ? asked : asked.verdict === 'valid' ? null : (before?.violation ?? null)
-    this.#byName.set(asked.name, { last: asked, violation })
+    const hasWitness = check.verdict === 'invalid' && check.witness.length > 0
+    const violation = hasWitness ? check : check.verdict === 'valid' ? null : (before?.violation ?? null)
+    this.#byName.set(check.name, { last: check, violation })
   }
 
-  /** In order of time. */
-  get all(): readonly Asked[] {
-    const kept = [...this.#byName.values()].flatMap(({ last, violation }) =>
+  /** The retained verdicts in time order. */
+  get all(): readonly InterimCheck[] {
+    const checks = [...this.#byName.values()].flatMap(({ last, violation }) =>
       violation === null || violation === last ? [last] : [violation, last],
     )
-    return kept.sort((a, b) => a.atNs - b.atNs)
+    return checks.sort((a, b) => a.atNs - b.atNs)
   }
 
-  /** Verdicts under names beyond the bound. */
+  /** Number of verdicts dropped because of the limit on names. */
   get left(): number {
-    return this.#left
+    return this.#dropped
   }
 }

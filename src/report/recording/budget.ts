@@ -1,24 +1,24 @@
-/** How much of a run a page may hold. What is more is left out, counted, and said on the page. */
-export interface Budget {
-  /** Close looks. */
+/** Limits on how much of a run a page shows. Anything beyond them is omitted, and the page says how much. */
+export interface DetailBudget {
+  /** Number of space-time diagrams. */
   readonly windows: number
-  /** Close looks while violations alone ask for them; no fewer than `windows`. */
+  /** Number of space-time diagrams if violations need more. At least `windows`. */
   readonly violationWindows: number
   readonly messagesPerWindow: number
   readonly operationsPerWindow: number
-  /** Drawn one by one over the whole run; a client that asked more has bands. */
+  /** Operations drawn individually in the timeline. A client with more is drawn as bands. */
   readonly operationsPerClient: number
-  /** Operations that show violations, of all violations together. */
+  /** Witness operations, summed over all violations. */
   readonly witness: number
-  /** Of health and of each node, in the picture of the whole run. */
+  /** State changes in the timeline, for health and for each node. */
   readonly changes: number
-  /** Stretches of time in which the network was cut in one way. */
+  /** Number of network partition periods. */
   readonly cuts: number
-  /** Lines for people, commands, and faults; each of them. */
+  /** Separate limit for each of event lines, commands and faults. */
   readonly lines: number
 }
 
-export const FULL_BUDGET: Budget = {
+export const FULL_BUDGET: DetailBudget = {
   windows: 12,
   violationWindows: 24,
   messagesPerWindow: 240,
@@ -30,20 +30,20 @@ export const FULL_BUDGET: Budget = {
   lines: 1_500,
 }
 
-/** A smaller page, `share` between 0 and 1; a little of everything always stays. */
-export function budgetOf(share: number): Budget {
-  const part = (whole: number, least: number): number => Math.max(least, Math.round(whole * share))
-  // Each window that stays is also thinner, so their number goes down more slowly.
-  const windows = (whole: number): number => Math.max(3, Math.round(whole * Math.sqrt(share)))
+/** Scales the budget by a factor between 0 and 1. Every limit has a floor. */
+export function scaleBudget(scale: number): DetailBudget {
+  const scaled = (full: number, min: number): number => Math.max(min, Math.round(full * scale))
+  // Each diagram also gets fewer messages, so their number shrinks only with the square root.
+  const windows = (full: number): number => Math.max(3, Math.round(full * Math.sqrt(scale)))
   return {
     windows: windows(FULL_BUDGET.windows),
     violationWindows: windows(FULL_BUDGET.violationWindows),
-    messagesPerWindow: part(FULL_BUDGET.messagesPerWindow, 20),
-    operationsPerWindow: part(FULL_BUDGET.operationsPerWindow, 10),
-    operationsPerClient: part(FULL_BUDGET.operationsPerClient, 10),
-    witness: part(FULL_BUDGET.witness, 16),
-    changes: part(FULL_BUDGET.changes, 40),
-    cuts: part(FULL_BUDGET.cuts, 4),
-    lines: part(FULL_BUDGET.lines, 40),
+    messagesPerWindow: scaled(FULL_BUDGET.messagesPerWindow, 20),
+    operationsPerWindow: scaled(FULL_BUDGET.operationsPerWindow, 10),
+    operationsPerClient: scaled(FULL_BUDGET.operationsPerClient, 10),
+    witness: scaled(FULL_BUDGET.witness, 16),
+    changes: scaled(FULL_BUDGET.changes, 40),
+    cuts: scaled(FULL_BUDGET.cuts, 4),
+    lines: scaled(FULL_BUDGET.lines, 40),
   }
 }

@@ -1,46 +1,50 @@
-/** Blocks and what came of them: of the result, or, of a run that has none yet, of what the stream told until then. And what a person typed beside them. */
+/**
+ * Collects each block's result from `result.json`, or from the event stream if the run has no result yet, plus the commands typed outside
+ * blocks.
+ */
 import type { CaseResult, CaseStatus, CommandResult } from '../result.ts'
-import type { BlockMark, CommandLine, KeptResult, Story } from './types.ts'
+import type { BlockMark, EventSummary, RecordedCommand, SavedResult } from './types.ts'
 
-/** What a page shows of a block. */
 export type ShownCase = Pick<CaseResult, 'line' | 'heading' | 'why' | 'commands' | 'ms'> & { readonly status: CaseStatus | 'begun' }
 
-export interface ShownLesson {
+export interface BlockResults {
   readonly cases: readonly ShownCase[]
-  /** Not for a block: before, between and after them, or while one ran. */
-  readonly typed: readonly CommandLine[]
+  /** Typed commands that belong to no block. */
+  readonly typed: readonly RecordedCommand[]
 }
 
-export function lessonOf(result: KeptResult | null, story: Story): ShownLesson {
+export function collectBlockResults(result: SavedResult | null, story: EventSummary): BlockResults {
   const cases = result?.cases ?? []
-  // A block without commands of its own is a student's: what was done in it stands in the stream alone.
-  const free = new Set(cases.filter(({ commands }) => commands.length === 0).map(({ line }) => line))
+  // A block without commands is a todo, whose commands exist only in the event stream.
+  const todoLines = new Set(cases.filter(({ commands }) => commands.length === 0).map(({ line }) => line))
   const begun = story.blocks.filter(({ status }) => status === 'begun')
-  const told = begun.map((one, i) => caseOf(one, begun[i + 1]?.atNs ?? story.lastNs + 1, story, free.has(one.line)))
-  const inBlocks = new Set(told.flatMap(({ lines }) => lines))
+  const fromEvents = begun.map((one, i) => caseFromEvents(one, begun[i + 1]?.atNs ?? story.lastNs + 1, story, todoLines.has(one.line)))
+  const inBlocks = new Set(fromEvents.flatMap(({ lines }) => lines))
   const typed = story.commands.filter((line) => line.author === 'person' && !line.scripted && !inBlocks.has(line))
-  if (cases.length === 0) return { cases: told, typed }
-  const done = (line: number): readonly CommandResult[] => told.findLast((one) => one.line === line)?.commands ?? []
-  return { cases: cases.map((one) => (free.has(one.line) ? { ...one, commands: done(one.line) } : one)), typed }
+  if (cases.length === 0) return { cases: fromEvents, typed }
+  const commandsOf = (line: number): readonly CommandResult[] => fromEvents.findLast((one) => one.line === line)?.commands ?? []
+  return { cases: cases.map((one) => (todoLines.has(one.line) ? { ...one, commands: commandsOf(one.line) } : one)), typed }
 }
 
-interface ToldCase extends ShownCase {
-  readonly lines: readonly CommandLine[]
+interface CaseFromEvents extends ShownCase {
+  readonly lines: readonly RecordedCommand[]
 }
 
-/** One block at a time: its commands are those that the lab gave in a person's name. Where it is `free`, or the lab gave none, they are all that a person did. */
-function caseOf(begun: BlockMark, nextNs: number, { blocks, commands, lastNs }: Story, free: boolean): ToldCase {
+/**
+ * Reconstructs a block from events. Its commands are the scripted ones; for a todo, or if none was scripted, all of the user's commands.
+ */
+function caseFromEvents(begun: BlockMark, nextNs: number, { blocks, commands, lastNs }: EventSummary, isTodo: boolean): CaseFromEvents {
   const end = blocks.find(({ line, status, atNs }) => line === begun.line && status !== 'begun' && atNs >= begun.atNs)
   const untilNs = Math.min(nextNs, end?.atNs ?? nextNs)
-  const given = commands.filter(({ atNs, author }) => author === 'person' && atNs >= begun.atNs && atNs < untilNs)
-  const scripted = given.filter((line) => line.scripted)
-  const lines = free || scripted.length === 0 ? given : scripted
+  const issued = commands.filter(({ atNs, author }) => author === 'person' && atNs >= begun.atNs && atNs < untilNs)
+  const scripted = issued.filter((line) => line.scripted)
+  const lines = isTodo || scripted.length === 0 ? issued : scripted
   return {
     line: begun.line,
     heading: begun.heading,
     status: end?.status ?? 'begun',
     why: null,
-    // Which line of the file a command stood on the stream does not say; they stand in the order of the block.
+    // The event stream has no line numbers for commands, so only their order is known.
     commands: lines.map(({ text, answer, atNs }) => ({
       line: 0,
       command: text,

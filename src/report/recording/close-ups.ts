@@ -1,114 +1,114 @@
-/** The second reading of the files: what was sent, asked and told inside the chosen windows, thinned to what a picture can hold. */
+/** Collects the messages, operations and log events inside each selected time window, and samples them down to what a diagram can show. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { byNumber } from '../../machine/ids.ts'
+import { compareIds } from '../../machine/ids.ts'
 import type { MessageRecord } from '../../stream/events.ts'
 import { messageKind } from '../../stream/message-kind.ts'
-import { type Fields, listOf, numberOf, textOf } from './json-lines.ts'
-import type { CloseUp, ShownOperation, ToldEvent, Window } from './types.ts'
+import { asArray, asFiniteNumber, asString, type JsonObject } from './json-lines.ts'
+import type { LogEvent, ShownOperation, TimeWindow, WindowDetail } from './types.ts'
 
-/** Read for a window before thinning. */
-const MOST_READ = 20_000
-const MOST_TOLD = 200
-/** Lanes of clients in a window, those of a violation apart. */
-const MOST_CLIENTS = 8
-const MOST_NODES = 25
+/** Maximum number of messages or operations buffered per window before sampling. */
+const MAX_BUFFERED = 20_000
+const MAX_LOG_EVENTS = 200
+/** Maximum client lanes per window, not counting clients involved in a violation. */
+const MAX_CLIENTS = 8
+const MAX_NODES = 25
 
-export interface CloseUpBudget {
+export interface WindowBudget {
   readonly messages: number
   readonly operations: number
 }
 
-/** One window while the files stream past. */
-export class CloseUpDraft {
-  readonly window: Window
-  readonly #budget: CloseUpBudget
+/** Accumulates one window during the second pass over the run's files. */
+export class WindowCollector {
+  readonly window: TimeWindow
+  readonly #budget: WindowBudget
   readonly #byType = new Map<string, MessageRecord[]>()
   readonly #counts = new Map<string, number>()
   readonly #operations: ShownOperation[] = []
-  readonly #lit: ShownOperation[] = []
-  readonly #told: ToldEvent[] = []
-  #toldLeft = 0
-  #operationsLeft = 0
+  readonly #witnessOperations: ShownOperation[] = []
+  readonly #logEvents: LogEvent[] = []
+  #logEventsDropped = 0
+  #operationsDropped = 0
   #unrecorded = 0
-  #read = 0
+  #buffered = 0
 
-  constructor(window: Window, budget: CloseUpBudget) {
+  constructor(window: TimeWindow, budget: WindowBudget) {
     this.window = window
     this.#budget = budget
   }
 
-  /** A `messages` sample at `atNs`. Those that were sent outside are passed over. */
-  hear(event: Fields, atNs: number): void {
+  /** Adds a `messages` sample taken at `atNs`, ignoring messages sent outside the window. */
+  addMessages(event: JsonObject, atNs: number): void {
     const { fromNs, toNs } = this.window
-    const records = listOf(event.records)
-      .map(messageOf)
+    const records = asArray(event.records)
+      .map(parseMessageRecord)
       .filter((one) => one !== null)
     const firstNs = (records[0]?.[0] ?? atNs / 1e3) * 1e3
     if (firstNs > toNs || atNs < fromNs) return
-    this.#unrecorded += numberOf(event.left) ?? 0
-    for (const record of records) if (record[0] * 1e3 >= fromNs && record[0] * 1e3 <= toNs) this.#keep(record)
+    this.#unrecorded += asFiniteNumber(event.left) ?? 0
+    for (const record of records) if (record[0] * 1e3 >= fromNs && record[0] * 1e3 <= toNs) this.#addRecord(record)
   }
 
-  tell(told: ToldEvent): void {
-    if (told.atNs < this.window.fromNs || told.atNs > this.window.toNs) return
-    if (this.#told.length < MOST_TOLD) this.#told.push(told)
-    else this.#toldLeft += 1
+  addLogEvent(event: LogEvent): void {
+    if (event.atNs < this.window.fromNs || event.atNs > this.window.toNs) return
+    if (this.#logEvents.length < MAX_LOG_EVENTS) this.#logEvents.push(event)
+    else this.#logEventsDropped += 1
   }
 
-  /** `lit`: it belongs to a violation, so it is kept whatever there is. */
-  operation(operation: ShownOperation, lit: boolean): void {
+  /** A witness operation is always kept, regardless of the limits. */
+  addOperation(operation: ShownOperation, isWitness: boolean): void {
     const { fromNs, toNs } = this.window
     if (operation.beginNs > toNs || (operation.endNs ?? Number.POSITIVE_INFINITY) < fromNs) return
-    if (lit) this.#lit.push(operation)
-    else if (this.#operations.length < MOST_READ) this.#operations.push(operation)
-    else this.#operationsLeft += 1
+    if (isWitness) this.#witnessOperations.push(operation)
+    else if (this.#operations.length < MAX_BUFFERED) this.#operations.push(operation)
+    else this.#operationsDropped += 1
   }
 
-  /** `ids`: all nodes of the run. Who has a lane is decided first: no other message could be drawn. */
-  done(ids: readonly EndpointId[]): CloseUp {
-    const first = this.#lit.map(({ client }) => client)
-    const thinned = thinByClient(this.#operations, first, this.#budget.operations)
-    const operations = [...this.#lit, ...thinned].sort((a, b) => a.beginNs - b.beginNs)
-    const nodes = this.#nodesOf(ids)
+  /** `ids` lists all nodes of the run. Lanes are chosen first, because only messages between lanes can be drawn. */
+  finish(ids: readonly EndpointId[]): WindowDetail {
+    const first = this.#witnessOperations.map(({ client }) => client)
+    const sampled = sampleByClient(this.#operations, first, this.#budget.operations)
+    const operations = [...this.#witnessOperations, ...sampled].sort((a, b) => a.beginNs - b.beginNs)
+    const nodes = this.#selectNodes(ids)
     const lanes = new Set([...nodes, ...operations.map(({ client }) => client)])
     const between = [...this.#byType].map(([type, all]) => [type, all.filter(([, from, to]) => lanes.has(from) && lanes.has(to))] as const)
     return {
       window: this.window,
       nodes,
-      messages: thinByType(new Map(between), this.#budget.messages).sort((a, b) => a[0] - b[0]),
+      messages: sampleByType(new Map(between), this.#budget.messages).sort((a, b) => a[0] - b[0]),
       messageCounts: new Map([...this.#counts].sort(([, a], [, b]) => a - b)),
       unrecorded: this.#unrecorded,
       operations,
-      operationsLeft: this.#operationsLeft + this.#operations.length - thinned.length,
-      told: this.#told,
-      toldLeft: this.#toldLeft,
+      operationsLeft: this.#operationsDropped + this.#operations.length - sampled.length,
+      told: this.#logEvents,
+      toldLeft: this.#logEventsDropped,
     }
   }
 
-  /** In the order of `ids`: those that the window is about, then those that sent and got most. */
-  #nodesOf(ids: readonly EndpointId[]): readonly EndpointId[] {
-    if (ids.length <= MOST_NODES) return ids
+  /** Prefers the nodes named in the window's reasons, then those with the most traffic. The result keeps the order of `ids`. */
+  #selectNodes(ids: readonly EndpointId[]): readonly EndpointId[] {
+    if (ids.length <= MAX_NODES) return ids
     const named = new Set(this.window.reasons.join(' ').split(/\W+/))
     const counts = new Map<EndpointId, number>()
     for (const [, from, to] of [...this.#byType.values()].flat()) for (const id of [from, to]) counts.set(id, (counts.get(id) ?? 0) + 1)
-    const weight = (id: EndpointId): number => (named.has(id) ? MOST_READ : 0) + (counts.get(id) ?? 0)
-    const chosen = new Set([...ids].sort((a, b) => weight(b) - weight(a)).slice(0, MOST_NODES))
+    const weight = (id: EndpointId): number => (named.has(id) ? MAX_BUFFERED : 0) + (counts.get(id) ?? 0)
+    const chosen = new Set([...ids].sort((a, b) => weight(b) - weight(a)).slice(0, MAX_NODES))
     return ids.filter((id) => chosen.has(id))
   }
 
-  #keep(record: MessageRecord): void {
-    const type = kindOf(record)
+  #addRecord(record: MessageRecord): void {
+    const type = recordKind(record)
     this.#counts.set(type, (this.#counts.get(type) ?? 0) + 1)
-    if (this.#read >= MOST_READ) return
-    this.#read += 1
-    const alike = this.#byType.get(type)
-    if (alike === undefined) this.#byType.set(type, [record])
-    else alike.push(record)
+    if (this.#buffered >= MAX_BUFFERED) return
+    this.#buffered += 1
+    const ofType = this.#byType.get(type)
+    if (ofType === undefined) this.#byType.set(type, [record])
+    else ofType.push(record)
   }
 }
 
-/** `append` of `append+2`: what leads the datagram. */
-export function kindOf([, , , type]: MessageRecord): string {
+/** Returns the type of the datagram's first message: `append` for `append+2`. */
+export function recordKind([, , , type]: MessageRecord): string {
   return messageKind(type) || '?'
 }
 
@@ -117,57 +117,59 @@ export function isDropped([, , , , fate]: MessageRecord): boolean {
 }
 
 /**
- * Rare types tell most (votes among heartbeats), so room is given out from the rarest on, an equal share each; of what does not fit, drops go
- * first, then every so-manieth, evenly over time.
+ * Divides the limit equally among types, rarest first, because rare messages (votes among heartbeats) are the most informative. Within a
+ * type, dropped messages get up to half of the share, and sampling is even over time.
  */
-export function thinByType(byType: ReadonlyMap<string, readonly MessageRecord[]>, room: number): MessageRecord[] {
-  const kept: MessageRecord[] = []
+export function sampleByType(byType: ReadonlyMap<string, readonly MessageRecord[]>, limit: number): MessageRecord[] {
+  const selected: MessageRecord[] = []
   const types = [...byType.values()].sort((a, b) => a.length - b.length)
   for (const [at, records] of types.entries()) {
-    const share = Math.max(1, Math.floor((room - kept.length) / (types.length - at)))
-    kept.push(...thin(records, share))
+    const share = Math.max(1, Math.floor((limit - selected.length) / (types.length - at)))
+    selected.push(...sampleRecords(records, share))
   }
-  return kept
+  return selected
 }
 
-/** Whole clients as long as there is room, since a lane with gaps would show pauses that nobody made; at most one is thinned. `first` go first. */
-export function thinByClient(operations: readonly ShownOperation[], first: readonly string[], room: number): readonly ShownOperation[] {
-  const clients = [...new Set([...first, ...operations.map(({ client }) => client).sort(byNumber)])]
-  const kept: ShownOperation[] = []
+/**
+ * Keeps whole clients while they fit, because a sampled lane would show pauses that never happened. Clients in `first` are always included.
+ */
+export function sampleByClient(operations: readonly ShownOperation[], first: readonly string[], limit: number): readonly ShownOperation[] {
+  const clients = [...new Set([...first, ...operations.map(({ client }) => client).sort(compareIds)])]
+  const selected: ShownOperation[] = []
   let lanes = 0
   for (const client of clients) {
-    const mine = operations.filter((operation) => operation.client === client)
+    const ofClient = operations.filter((operation) => operation.client === client)
     const needed = first.includes(client)
-    if (!needed && (lanes >= MOST_CLIENTS || (kept.length > 0 && kept.length + mine.length > room))) continue
+    if (!needed && (lanes >= MAX_CLIENTS || (selected.length > 0 && selected.length + ofClient.length > limit))) continue
     if (!needed) lanes += 1
-    kept.push(...evenly(mine, room))
+    selected.push(...sampleEvenly(ofClient, limit))
   }
-  return kept
+  return selected
 }
 
-function thin(records: readonly MessageRecord[], room: number): readonly MessageRecord[] {
-  if (records.length <= room) return records
-  const dropped = evenly(records.filter(isDropped), Math.ceil(room / 2))
+function sampleRecords(records: readonly MessageRecord[], limit: number): readonly MessageRecord[] {
+  if (records.length <= limit) return records
+  const dropped = sampleEvenly(records.filter(isDropped), Math.ceil(limit / 2))
   return [
     ...dropped,
-    ...evenly(
+    ...sampleEvenly(
       records.filter((record) => !isDropped(record)),
-      room - dropped.length,
+      limit - dropped.length,
     ),
   ]
 }
 
-function evenly<T>(all: readonly T[], room: number): readonly T[] {
-  if (all.length <= room) return all
-  return Array.from({ length: room }, (_, i) => all[Math.floor((i * all.length) / room)]).filter((one) => one !== undefined)
+function sampleEvenly<T>(all: readonly T[], limit: number): readonly T[] {
+  if (all.length <= limit) return all
+  return Array.from({ length: limit }, (_, i) => all[Math.floor((i * all.length) / limit)]).filter((one) => one !== undefined)
 }
 
-export function messageOf(value: unknown): MessageRecord | null {
-  const [atUs, from, to, type, fate, tookUs, stamp] = listOf(value)
-  const at = numberOf(atUs)
-  const [a, b, c, d] = [textOf(from), textOf(to), textOf(type), textOf(fate)]
+export function parseMessageRecord(value: unknown): MessageRecord | null {
+  const [atUs, from, to, type, fate, tookUs, stamp] = asArray(value)
+  const at = asFiniteNumber(atUs)
+  const [a, b, c, d] = [asString(from), asString(to), asString(type), asString(fate)]
   if (at === null || a === null || b === null || c === null || d === null) return null
-  const told = textOf(stamp)
-  const record = [at, a, b, c, d, numberOf(tookUs) ?? 0] as const
-  return told === null ? record : [...record, told]
+  const stampText = asString(stamp)
+  const record = [at, a, b, c, d, asFiniteNumber(tookUs) ?? 0] as const
+  return stampText === null ? record : [...record, stampText]
 }

@@ -1,27 +1,27 @@
-/** JSON Lines as a stream, one object at a time: a run of an hour is read in the memory of a line. */
+/** Streams a JSON Lines file one object at a time, and narrows untyped JSON values. */
 import { open } from 'node:fs/promises'
-import { type ByteLine, ByteLines } from '../../stream/byte-lines.ts'
+import { type ByteLine, ByteLineSplitter } from '../../stream/byte-lines.ts'
 
-export type Fields = Readonly<Record<string, unknown>>
+export type JsonObject = Readonly<Record<string, unknown>>
 
-/** What could not be used. A run that was killed leaves one torn line, its last. */
-export interface Unread {
+/** Counts unparsable lines. A killed run leaves a torn last line. */
+export interface SkippedLines {
   lines: number
 }
 
-/** Where the last line of a file is looked for. Bytes. */
-const TAIL = 1_000_000
+/** Size of the file's tail that is searched for the last line. */
+const TAIL_BYTES = 1_000_000
 
-/** Objects in file order; nothing where there is no file. Lines that are no JSON object are left out and counted. */
-export async function* readJsonLines(path: string, unread: Unread): AsyncGenerator<Fields, undefined> {
+/** Yields the objects in file order, or nothing if the file is missing. Lines that are not JSON objects are skipped and counted. */
+export async function* readJsonLines(path: string, skipped: SkippedLines): AsyncGenerator<JsonObject, undefined> {
   const file = await open(path, 'r').catch(() => null)
   if (file === null) return undefined
-  const lines = new ByteLines()
-  const read = function* (some: Iterable<ByteLine>): Generator<Fields, undefined> {
-    for (const { text } of some) {
+  const lines = new ByteLineSplitter()
+  const read = function* (batch: Iterable<ByteLine>): Generator<JsonObject, undefined> {
+    for (const { text } of batch) {
       if (text?.trim() === '') continue
-      const fields = text === null ? null : parseFields(text)
-      if (fields === null) unread.lines += 1
+      const fields = text === null ? null : parseJsonObject(text)
+      if (fields === null) skipped.lines += 1
       else yield fields
     }
     return undefined
@@ -32,17 +32,17 @@ export async function* readJsonLines(path: string, unread: Unread): AsyncGenerat
   return undefined
 }
 
-/** The `time` of the last whole line, in nanoseconds; 0 where there is none. */
+/** Returns the `time` field of the last complete line, or 0 if there is none. */
 export async function lastTimeNs(path: string): Promise<number> {
   const file = await open(path, 'r').catch(() => null)
   if (file === null) return 0
   try {
     const { size } = await file.stat()
-    const length = Math.min(size, TAIL)
+    const length = Math.min(size, TAIL_BYTES)
     const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length)
     const lines = buffer.toString('utf8').split('\n').reverse()
     for (const line of lines) {
-      const time = numberOf(parseFields(line)?.time)
+      const time = asFiniteNumber(parseJsonObject(line)?.time)
       if (time !== null) return time
     }
     return 0
@@ -51,26 +51,26 @@ export async function lastTimeNs(path: string): Promise<number> {
   }
 }
 
-export function parseFields(line: string): Fields | null {
+export function parseJsonObject(line: string): JsonObject | null {
   try {
-    return fieldsOf(JSON.parse(line))
+    return asJsonObject(JSON.parse(line))
   } catch {
     return null
   }
 }
 
-export function fieldsOf(value: unknown): Fields | null {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : null
+export function asJsonObject(value: unknown): JsonObject | null {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : null
 }
 
-export function textOf(value: unknown): string | null {
+export function asString(value: unknown): string | null {
   return typeof value === 'string' ? value : null
 }
 
-export function numberOf(value: unknown): number | null {
+export function asFiniteNumber(value: unknown): number | null {
   return typeof value === 'number' && Number.isFinite(value) ? value : null
 }
 
-export function listOf(value: unknown): readonly unknown[] {
+export function asArray(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : []
 }

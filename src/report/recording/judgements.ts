@@ -1,42 +1,44 @@
-/** What the checks said, on the way and in the end. */
-import { operationsOf } from './operations.ts'
-import type { Judgement, KeptResult, Story } from './types.ts'
+/** Merges the verdicts from during the run with the final ones in `result.json`. */
+import { toShownOperations } from './operations.ts'
+import type { EventSummary, ReportedCheck, SavedResult } from './types.ts'
 
-/** Of each violation as many operations are shown at least. */
-const LEAST = 8
+/** Each violation shows at least this many operations, whatever the budget. */
+const MIN_WITNESS_OPERATIONS = 8
 
-/** A violation is drawn also where the lab asked for it. */
-export function isViolation({ verdict, witness }: Judgement): boolean {
+/** Whether there is a witness to draw. This includes violations that the lab expected. */
+export function isViolation({ verdict, witness }: ReportedCheck): boolean {
   return verdict === 'invalid' && witness.length > 0
 }
 
 /**
- * The last word of each check: of the result if there is one, else of the stream. A violation stands before it if the last word is `unknown`:
- * a look that could not say takes nothing back. `valid` does, as for copies that came together since. `most`: operations of all witnesses.
+ * Returns each checker's last verdict. An earlier violation is kept if that verdict is `unknown`, but not if it is `valid` (for example,
+ * replicas that have since converged). `maxOperations` limits all witnesses together.
  */
-export function judgementsOf({ checks }: Story, result: KeptResult | null, most: number): readonly Judgement[] {
-  const asked = checks.map(({ witness, ...check }): Judgement => {
-    const lines = operationsOf(witness)
+export function collectVerdicts({ checks }: EventSummary, result: SavedResult | null, maxOperations: number): readonly ReportedCheck[] {
+  const interim = checks.map(({ witness, ...check }): ReportedCheck => {
+    const lines = toShownOperations(witness)
     return { ...check, passed: check.verdict === 'valid', final: false, witness: lines, witnessLeft: 0 }
   })
-  const last = new Map<string, Judgement>()
-  const violations = new Map<string, Judgement>()
-  const hear = (one: Judgement): void => {
+  const last = new Map<string, ReportedCheck>()
+  const violations = new Map<string, ReportedCheck>()
+  const record = (one: ReportedCheck): void => {
     last.set(one.name, one)
     if (isViolation(one)) violations.set(one.name, one)
     else if (one.verdict === 'valid') violations.delete(one.name)
   }
-  for (const one of asked) hear(one)
+  for (const one of interim) record(one)
   for (const { witness, ...check } of result?.checks ?? [])
-    hear({ ...check, final: true, atNs: last.get(check.name)?.atNs ?? null, witness: operationsOf(witness), witnessLeft: 0 })
+    record({ ...check, final: true, atNs: last.get(check.name)?.atNs ?? null, witness: toShownOperations(witness), witnessLeft: 0 })
   const all = [...last.values()].flatMap((one) => {
     const violation = violations.get(one.name)
     return violation === undefined || violation === one ? [one] : [violation, one]
   })
-  return all.map((one) => shortened(one, Math.max(LEAST, Math.floor(most / Math.max(1, violations.size)))))
+  return all.map((one) => truncateWitness(one, Math.max(MIN_WITNESS_OPERATIONS, Math.floor(maxOperations / Math.max(1, violations.size)))))
 }
 
-function shortened(judgement: Judgement, most: number): Judgement {
-  const { witness } = judgement
-  return witness.length <= most ? judgement : { ...judgement, witness: witness.slice(0, most), witnessLeft: witness.length - most }
+function truncateWitness(check: ReportedCheck, maxOperations: number): ReportedCheck {
+  const { witness } = check
+  return witness.length <= maxOperations
+    ? check
+    : { ...check, witness: witness.slice(0, maxOperations), witnessLeft: witness.length - maxOperations }
 }

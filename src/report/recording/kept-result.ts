@@ -1,17 +1,17 @@
-/** `result.json` as the runner kept it. A file of another make is taken for none: each field that a page reads is looked at, in lists each item. */
-import { each, fields, isObject, list, maybe, number, oneOf, optional, text, truth } from '../../stream/shapes.ts'
-import type { CaseResult, CheckResult, CommandResult, HostLoss, Incident, NamedVerdict, RibbonSpan, Stall } from '../result.ts'
-import { fieldsOf, parseFields } from './json-lines.ts'
-import { historyEventOf } from './operations.ts'
-import type { KeptResult } from './types.ts'
+/** Validates a run folder's `result.json`, down to every field and list item that a page reads. An invalid file is treated as missing. */
+import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../stream/shapes.ts'
+import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, NamedVerdict, Stall } from '../result.ts'
+import { asJsonObject, parseJsonObject } from './json-lines.ts'
+import { parseHistoryEvent } from './operations.ts'
+import type { SavedResult } from './types.ts'
 
 const verdict = oneOf('valid', 'invalid', 'unknown')
-const stall = fields<Stall>({ time: number, ms: number, where: text, stopped: optional(truth) })
+const stall = fields<Stall>({ time: number, ms: number, where: text, stopped: optional(boolean) })
 const command = fields<CommandResult>({
   line: number,
   command: text,
-  passed: truth,
-  expected: maybe(text),
+  passed: boolean,
+  expected: nullable(text),
   actual: text,
   lateMs: number,
   ms: number,
@@ -21,7 +21,7 @@ const block = fields<CaseResult>({
   line: number,
   heading: text,
   status: oneOf('passed', 'failed', 'unknown', 'skipped', 'environment'),
-  why: maybe(text),
+  why: nullable(text),
   commands: list(command),
   events: list(isObject),
   stalls: list(stall),
@@ -31,36 +31,36 @@ const check = fields<CheckResult>({
   name: text,
   verdict,
   why: text,
-  witness: list((value) => historyEventOf(fieldsOf(value)) !== null),
+  witness: list((value) => parseHistoryEvent(asJsonObject(value)) !== null),
   operations: number,
   open: number,
-  missed: optional(truth),
+  missed: optional(boolean),
   key: optional(text),
   notes: optional(list(text)),
   rows: optional(list(list(text))),
-  passed: truth,
+  passed: boolean,
 })
 
-/** One suite of a run too, as `--json` and `--report` write it. */
-export const isKept = fields<KeptResult>({
+/** Also matches each suite in the output of `--json` and `--report`. */
+export const isSavedResult = fields<SavedResult>({
   file: text,
   title: text,
   mode: text,
   nodes: number,
   seed: text,
-  settings: each(text),
+  settings: recordOf(text),
   round: number,
   cases: list(block),
   checks: list(check),
   verdicts: list(fields<NamedVerdict>({ name: text, verdict })),
-  operations: fields<KeptResult['operations']>({ ok: number, fail: number, info: number }),
-  ribbon: list(fields<RibbonSpan>({ state: oneOf('healthy', 'degraded', 'unhealthy'), ms: number })),
+  operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
+  ribbon: list(fields<HealthSpan>({ state: oneOf('healthy', 'degraded', 'unhealthy'), ms: number })),
   stalls: list(stall),
-  incidents: list(fields<Incident>({ time: number, kind: oneOf('death', 'finding'), text, explained: maybe(text) })),
+  incidents: list(fields<Incident>({ time: number, kind: oneOf('death', 'finding'), text, explained: nullable(text) })),
   hostLoss: list(fields<HostLoss>({ where: text, datagrams: number })),
   cut: oneOf('none', 'time-limit', 'interrupted'),
   reproduce: text,
-  folder: maybe(text),
+  folder: nullable(text),
   earlier: optional(list(text)),
   page: optional(text),
   ms: number,
@@ -71,7 +71,7 @@ export const isKept = fields<KeptResult>({
   platform: optional(text),
 })
 
-export function readKeptResult(source: string | null): KeptResult | null {
-  const result = source === null ? null : parseFields(source)
-  return isKept(result) ? (result as unknown as KeptResult) : null
+export function parseSavedResult(source: string | null): SavedResult | null {
+  const result = source === null ? null : parseJsonObject(source)
+  return isSavedResult(result) ? (result as unknown as SavedResult) : null
 }

@@ -1,31 +1,30 @@
-/** The newest of what can be told for hours, and how many older ones had to go. */
-export class Newest<T> {
-  readonly #most: number
-  #kept: T[] = []
-  #gone = 0
+/** Keeps the last `capacity` items, and counts the older ones that were dropped. */
+export class TailBuffer<T> {
+  readonly #capacity: number
+  #items: T[] = []
+  #dropped = 0
 
-  constructor(most: number) {
-    this.#most = most
+  constructor(capacity: number) {
+    this.#capacity = capacity
   }
 
-  push(one: T): void {
-    this.#kept.push(one)
-    // Twice the room, so that the old ones go in one sweep and not one by one.
-    if (this.#kept.length < this.#most * 2) return
-    this.#gone += this.#kept.length - this.#most
-    this.#kept = this.#kept.slice(-this.#most)
+  push(item: T): void {
+    this.#items.push(item)
+    // Grow to twice the capacity before trimming, so that a push takes amortised constant time.
+    if (this.#items.length < this.#capacity * 2) return
+    this.#dropped += this.#items.length - this.#capacity
+    this.#items = this.#items.slice(-this.#capacity)
   }
 
   get all(): readonly T[] {
-    return this.#kept.slice(-this.#most)
+    return this.#items.slice(-this.#capacity)
   }
 
   get left(): number {
-    return this.#gone + Math.max(0, this.#kept.length - this.#most)
+    return this.#dropped + Math.max(0, this.#items.length - this.#capacity)
   }
 }
 
-/** Lists that are in order of time each, as one that is. */
-export function merged<T extends { readonly atNs: number }>(...lists: readonly (readonly T[])[]): readonly T[] {
+export function mergeByTime<T extends { readonly atNs: number }>(...lists: readonly (readonly T[])[]): readonly T[] {
   return lists.flat().sort((a, b) => a.atNs - b.atNs)
 }

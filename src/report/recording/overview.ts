@@ -1,21 +1,22 @@
-/** What a picture of the whole run can hold of it: close looks have all that was kept. */
-import { fewer } from './changes.ts'
-import { sameStretch } from './lanes.ts'
-import type { HealthStretch, Overview, Story } from './types.ts'
+/** Downsamples the health and node timelines for the whole-run chart. Space-time diagrams use the full ones. */
+import { downsampleTimeline } from './changes.ts'
+import { isSameNodeState } from './lanes.ts'
+import type { EventSummary, HealthInterval, TimelineOverview } from './types.ts'
 
-/** `most`: changes of health, and of each node. */
-export function overviewOf({ observed, predicted, lanes, changesLeft }: Story, most: number): Overview {
-  const health = (stretches: readonly HealthStretch[]): readonly HealthStretch[] => fewer(stretches, sameState, most)
+/** `maxChanges` applies to each health timeline and to each node. */
+export function overviewOf({ observed, predicted, lanes, changesLeft }: EventSummary, maxChanges: number): TimelineOverview {
+  const health = (intervals: readonly HealthInterval[]): readonly HealthInterval[] =>
+    downsampleTimeline(intervals, isSameHealth, maxChanges)
   const shown = {
     observed: health(observed),
     predicted: health(predicted),
-    lanes: lanes.map(({ id, stretches }) => ({ id, stretches: fewer(stretches, sameStretch, most) })),
+    lanes: lanes.map(({ id, stretches }) => ({ id, stretches: downsampleTimeline(stretches, isSameNodeState, maxChanges) })),
   }
-  const count = (all: Omit<Overview, 'changesLeft'>): number =>
+  const count = (all: Omit<TimelineOverview, 'changesLeft'>): number =>
     [all.observed, all.predicted, ...all.lanes.map(({ stretches }) => stretches)].reduce((sum, { length }) => sum + length, 0)
   return { ...shown, changesLeft: changesLeft + count({ observed, predicted, lanes }) - count(shown) }
 }
 
-export function sameState(a: HealthStretch, b: HealthStretch): boolean {
+export function isSameHealth(a: HealthInterval, b: HealthInterval): boolean {
   return a.state === b.state
 }

@@ -1,41 +1,44 @@
-/** A run folder read for a page: each file as a stream, twice, since which moments matter is known only at the end. */
+/**
+ * Reads a run folder for its report. The files are streamed twice, because the interesting time windows are known only after the first
+ * pass.
+ */
 import { readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { isEarlierWrite } from '../../history/earlier-writes.ts'
-import { Apart } from './apart.ts'
-import { type Budget, FULL_BUDGET } from './budget.ts'
-import { CloseUpDraft } from './close-ups.ts'
-import { lastTimeNs, numberOf, readJsonLines, type Unread } from './json-lines.ts'
-import { isViolation, judgementsOf } from './judgements.ts'
-import { readKeptResult } from './kept-result.ts'
-import { historyEventOf, identityOf, Pairing } from './operations.ts'
+import { PartitionTracker } from './apart.ts'
+import { type DetailBudget, FULL_BUDGET } from './budget.ts'
+import { WindowCollector } from './close-ups.ts'
+import { asFiniteNumber, lastTimeNs, readJsonLines, type SkippedLines } from './json-lines.ts'
+import { collectVerdicts, isViolation } from './judgements.ts'
+import { parseSavedResult } from './kept-result.ts'
+import { OperationPairer, operationIdentity, parseHistoryEvent } from './operations.ts'
 import { overviewOf } from './overview.ts'
-import { StoryTeller, toldIn } from './story.ts'
-import { Paces, Tracks } from './tracks.ts'
-import type { CloseUp, Judgement, KeptResult, LabText, Recording, ShownOperation, Story } from './types.ts'
-import { chooseWindows, momentsOf } from './windows.ts'
+import { EventSummariser, logEventOf } from './story.ts'
+import { ClientTracks, ThroughputBuckets } from './tracks.ts'
+import type { EventSummary, LabText, ReportData, ReportedCheck, SavedResult, ShownOperation, WindowDetail } from './types.ts'
+import { chooseWindows, notableMoments } from './windows.ts'
 
-/** Reads what is there: a run that was killed has no result, and its last lines may be torn. */
-export async function readRecording(folder: string, budget: Budget = FULL_BUDGET): Promise<Recording> {
+/** Tolerates an incomplete folder: a killed run has no result, and its last lines may be torn. */
+export async function readRecording(folder: string, budget: DetailBudget = FULL_BUDGET): Promise<ReportData> {
   const files = { events: join(folder, 'events.jsonl'), history: join(folder, 'history.jsonl') }
-  const unread: Unread = { lines: 0 }
+  const unread: SkippedLines = { lines: 0 }
   const endNs = Math.max(await lastTimeNs(files.events), await lastTimeNs(files.history))
-  const tracks = new Tracks(endNs, budget.operationsPerClient)
-  const paces = new Paces(endNs)
-  for await (const one of operationsIn(files.history, unread)) {
-    if (!isEarlierWrite(one)) tracks.add(one)
-    paces.add(one)
+  const tracks = new ClientTracks(endNs, budget.operationsPerClient)
+  const throughput = new ThroughputBuckets(endNs)
+  for await (const operation of operationsIn(files.history, unread)) {
+    if (!isEarlierWrite(operation)) tracks.add(operation)
+    throughput.add(operation)
   }
-  const teller = new StoryTeller(budget.lines)
-  const apart = new Apart(budget.cuts)
+  const summariser = new EventSummariser(budget.lines)
+  const partitions = new PartitionTracker(budget.cuts)
   for await (const event of readJsonLines(files.events, unread)) {
-    teller.hear(event)
-    apart.hear(event)
+    summariser.onEvent(event)
+    partitions.onEvent(event)
   }
-  const story = teller.story()
-  const result = readKeptResult(await readOrNull(join(folder, 'result.json')))
-  const judgements = judgementsOf(story, result, budget.witness)
-  const moments = momentsOf(story, judgements.filter(isViolation))
+  const story = summariser.summary()
+  const result = parseSavedResult(await readOrNull(join(folder, 'result.json')))
+  const judgements = collectVerdicts(story, result, budget.witness)
+  const moments = notableMoments(story, judgements.filter(isViolation))
   const { windows, left, violationsLeft } = chooseWindows(moments, endNs, budget.windows, budget.violationWindows)
   return {
     name: basename(folder),
@@ -44,54 +47,54 @@ export async function readRecording(folder: string, budget: Budget = FULL_BUDGET
     lab: labOf(await readOrNull(join(folder, 'lab.md')), result),
     story,
     overview: overviewOf(story, budget.changes),
-    apart: apart.all(endNs),
+    apart: partitions.all(endNs),
     clients: tracks.all(),
-    pace: paces.all(),
+    pace: throughput.all(),
     judgements,
-    closeUps: await readCloseUps(files, windows, story, judgements, budget),
+    closeUps: await readWindowDetails(files, windows, story, judgements, budget),
     windowsLeft: left,
     violationWindowsLeft: violationsLeft,
     unread: unread.lines,
   }
 }
 
-async function* operationsIn(path: string, unread: Unread): AsyncGenerator<ShownOperation> {
-  const pairing = new Pairing()
+async function* operationsIn(path: string, unread: SkippedLines): AsyncGenerator<ShownOperation> {
+  const pairing = new OperationPairer()
   for await (const fields of readJsonLines(path, unread)) {
-    const event = historyEventOf(fields)
-    const ended = event === null ? null : pairing.hear(event)
+    const event = parseHistoryEvent(fields)
+    const ended = event === null ? null : pairing.add(event)
     if (ended !== null) yield ended
   }
-  yield* pairing.rest()
+  yield* pairing.unanswered()
 }
 
-async function readCloseUps(
+async function readWindowDetails(
   files: { readonly events: string; readonly history: string },
-  windows: readonly CloseUp['window'][],
-  { lanes }: Story,
-  judgements: readonly Judgement[],
-  budget: Budget,
-): Promise<readonly CloseUp[]> {
-  const drafts = windows.map(
-    (window) => new CloseUpDraft(window, { messages: budget.messagesPerWindow, operations: budget.operationsPerWindow }),
+  windows: readonly WindowDetail['window'][],
+  { lanes }: EventSummary,
+  judgements: readonly ReportedCheck[],
+  budget: DetailBudget,
+): Promise<readonly WindowDetail[]> {
+  const collectors = windows.map(
+    (window) => new WindowCollector(window, { messages: budget.messagesPerWindow, operations: budget.operationsPerWindow }),
   )
-  const again: Unread = { lines: 0 }
-  for await (const event of readJsonLines(files.events, again)) {
-    const told = toldIn(event)
-    if (told !== null) for (const draft of drafts) draft.tell(told)
-    const atNs = numberOf(event.time)
+  const secondPassSkipped: SkippedLines = { lines: 0 }
+  for await (const event of readJsonLines(files.events, secondPassSkipped)) {
+    const logEvent = logEventOf(event)
+    if (logEvent !== null) for (const collector of collectors) collector.addLogEvent(logEvent)
+    const atNs = asFiniteNumber(event.time)
     if (event.type !== 'messages' || atNs === null) continue
-    for (const draft of drafts) draft.hear(event, atNs)
+    for (const collector of collectors) collector.addMessages(event, atNs)
   }
-  const lit = new Set(judgements.filter(isViolation).flatMap(({ witness }) => witness.map(identityOf)))
-  for await (const one of operationsIn(files.history, again)) {
-    const isLit = lit.has(identityOf(one))
-    for (const draft of drafts) draft.operation(one, isLit)
+  const witnessIds = new Set(judgements.filter(isViolation).flatMap(({ witness }) => witness.map(operationIdentity)))
+  for await (const operation of operationsIn(files.history, secondPassSkipped)) {
+    const isWitness = witnessIds.has(operationIdentity(operation))
+    for (const collector of collectors) collector.addOperation(operation, isWitness)
   }
-  return drafts.map((draft) => draft.done(lanes.map(({ id }) => id)))
+  return collectors.map((collector) => collector.finish(lanes.map(({ id }) => id)))
 }
 
-function labOf(text: string | null, result: KeptResult | null): LabText | null {
+function labOf(text: string | null, result: SavedResult | null): LabText | null {
   return text === null ? null : { file: result?.file ?? 'lab.md', text }
 }
 

@@ -1,79 +1,79 @@
-/** What happened, in the order of `events.jsonl`: everything a page tells but the messages, in memory that does not grow with the length of the run. */
-import { USUAL_WORDS } from '../../modes/lead-words.ts'
+/** Summarises `events.jsonl` in bounded memory: everything that a report shows except the messages. */
+import { DEFAULT_LEADER_LABELS } from '../../modes/lead-words.ts'
 import type { HealthState } from '../../modes/mode.ts'
-import { withoutStart } from '../../stream/ribbon.ts'
-import { answerWords } from './answer-words.ts'
-import { AskedChecks } from './asked-checks.ts'
-import { Changes } from './changes.ts'
-import { type Fields, fieldsOf, listOf, numberOf, textOf } from './json-lines.ts'
+import { withoutStartup } from '../../stream/ribbon.ts'
+import { formatRecordedAnswer } from './answer-words.ts'
+import { InterimChecks } from './asked-checks.ts'
+import { StateTimeline } from './changes.ts'
+import { asArray, asFiniteNumber, asJsonObject, asString, type JsonObject } from './json-lines.ts'
 import { NodeLanes } from './lanes.ts'
-import { merged, Newest } from './newest.ts'
-import { historyEventOf } from './operations.ts'
-import { sameState } from './overview.ts'
-import type { BlockMark, CommandLine, FaultMark, HealthStretch, LeaderStretch, Story, ToldEvent } from './types.ts'
+import { mergeByTime, TailBuffer } from './newest.ts'
+import { parseHistoryEvent } from './operations.ts'
+import { isSameHealth } from './overview.ts'
+import type { BlockMark, EventSummary, FaultMark, HealthInterval, LeaderInterval, LogEvent, RecordedCommand } from './types.ts'
 
-/** A lab file has fewer. */
-const MOST_BLOCKS = 1_000
-/** Of health, of who leads, and of each node. */
-const MOST_CHANGES = 4_000
-/** Lines that stand for what went wrong or was judged: no flood of others pushes them out. */
-const APART = ['exit', 'finding', 'check'] as const
+/** Far above the number of blocks in any lab. */
+const MAX_BLOCKS = 1_000
+/** Limit for each timeline: health, leader and every node. */
+const MAX_CHANGES = 4_000
+/** These event types get their own buffers, so that a flood of other events cannot evict them. */
+const PRIORITY_EVENT_TYPES = ['exit', 'finding', 'check'] as const
 const HEALTH: readonly string[] = ['healthy', 'degraded', 'unhealthy']
 const STATUS: readonly string[] = ['begun', 'passed', 'failed', 'unknown', 'skipped']
 const VERDICTS: readonly string[] = ['valid', 'invalid', 'unknown']
 
-interface Asked {
+interface CommandEntry {
   readonly atNs: number
-  line: CommandLine
+  line: RecordedCommand
 }
 
-export class StoryTeller {
-  readonly #most: number
+export class EventSummariser {
+  readonly #maxLines: number
   readonly #lanes: NodeLanes
-  readonly #leaders: Changes<LeaderStretch>
-  readonly #observed: Changes<HealthStretch>
-  readonly #predicted: Changes<HealthStretch>
-  readonly #marks: Newest<FaultMark>
+  readonly #leaders: StateTimeline<LeaderInterval>
+  readonly #observed: StateTimeline<HealthInterval>
+  readonly #predicted: StateTimeline<HealthInterval>
+  readonly #marks: TailBuffer<FaultMark>
   readonly #counts = { fault: 0, undone: 0 }
-  readonly #told: Newest<ToldEvent>
-  readonly #apart: Readonly<Record<(typeof APART)[number], Newest<ToldEvent>>>
-  /** What people typed is not pushed out by what chaos did. */
-  readonly #commands: { readonly typed: Newest<Asked>; readonly others: Newest<Asked> }
-  /** Not answered yet, by time and text. */
-  readonly #open = new Map<string, Asked>()
-  readonly #blocks = new Newest<BlockMark>(MOST_BLOCKS)
-  readonly #checks = new AskedChecks()
-  #started: Story['started'] = { mode: '', nodes: 0, seed: null, bug: 'none', settings: {} }
+  readonly #logEvents: TailBuffer<LogEvent>
+  readonly #priorityEvents: Readonly<Record<(typeof PRIORITY_EVENT_TYPES)[number], TailBuffer<LogEvent>>>
+  /** User commands have their own buffer, so that chaos commands cannot evict them. */
+  readonly #commands: { readonly typed: TailBuffer<CommandEntry>; readonly others: TailBuffer<CommandEntry> }
+  /** Commands that await their answer, keyed by time and text. */
+  readonly #unanswered = new Map<string, CommandEntry>()
+  readonly #blocks = new TailBuffer<BlockMark>(MAX_BLOCKS)
+  readonly #checks = new InterimChecks()
+  #started: EventSummary['started'] = { mode: '', nodes: 0, seed: null, bug: 'none', settings: {} }
   #tolerates: number | null = null
-  #termWord = USUAL_WORDS.term
+  #termWord = DEFAULT_LEADER_LABELS.term
   #lastNs = 0
 
-  /** `lines`: of each kind. */
+  /** `lines` is the capacity of each event, command and fault buffer. */
   constructor(lines: number) {
-    this.#most = lines
-    this.#lanes = new NodeLanes(MOST_CHANGES)
-    this.#leaders = new Changes<LeaderStretch>((a, b) => a.leader === b.leader && a.term === b.term, MOST_CHANGES)
-    this.#observed = new Changes(sameState, MOST_CHANGES)
-    this.#predicted = new Changes(sameState, MOST_CHANGES)
-    this.#marks = new Newest(lines)
-    this.#told = new Newest(lines)
-    this.#apart = { exit: new Newest(lines), finding: new Newest(lines), check: new Newest(lines) }
-    this.#commands = { typed: new Newest(lines), others: new Newest(lines) }
+    this.#maxLines = lines
+    this.#lanes = new NodeLanes(MAX_CHANGES)
+    this.#leaders = new StateTimeline<LeaderInterval>((a, b) => a.leader === b.leader && a.term === b.term, MAX_CHANGES)
+    this.#observed = new StateTimeline(isSameHealth, MAX_CHANGES)
+    this.#predicted = new StateTimeline(isSameHealth, MAX_CHANGES)
+    this.#marks = new TailBuffer(lines)
+    this.#logEvents = new TailBuffer(lines)
+    this.#priorityEvents = { exit: new TailBuffer(lines), finding: new TailBuffer(lines), check: new TailBuffer(lines) }
+    this.#commands = { typed: new TailBuffer(lines), others: new TailBuffer(lines) }
   }
 
-  hear(event: Fields): void {
-    const atNs = numberOf(event.time)
-    const type = textOf(event.type)
+  onEvent(event: JsonObject): void {
+    const atNs = asFiniteNumber(event.time)
+    const type = asString(event.type)
     if (atNs === null || type === null) return
     this.#lastNs = Math.max(this.#lastNs, atNs)
-    const told = toldIn(event)
+    const told = logEventOf(event)
     if (told !== null) this.#listOf(type).push(told)
     switch (type) {
       case 'started':
         this.#start(event)
         break
       case 'faces':
-        this.#lanes.faces(atNs, event)
+        this.#lanes.addStatusRows(atNs, event)
         break
       case 'cluster':
         this.#cluster(event, atNs)
@@ -100,9 +100,9 @@ export class StoryTeller {
     }
   }
 
-  story(): Story {
+  summary(): EventSummary {
     const { typed, others } = this.#commands
-    const told = [this.#told, ...Object.values(this.#apart)]
+    const told = [this.#logEvents, ...Object.values(this.#priorityEvents)]
     const changes = [this.#lanes, this.#leaders, this.#observed, this.#predicted]
     return {
       started: this.#started,
@@ -110,16 +110,16 @@ export class StoryTeller {
       lanes: this.#lanes.all(this.#started.nodes),
       leaders: this.#leaders.all,
       termWord: this.#termWord,
-      observed: withoutStart({ ribbon: this.#observed.all, marks: this.#marks.all, nowNs: this.#lastNs }),
+      observed: withoutStartup({ ribbon: this.#observed.all, marks: this.#marks.all, nowNs: this.#lastNs }),
       predicted: this.#predicted.all,
-      changesLeft: sumOf(changes),
+      changesLeft: totalDropped(changes),
       marks: this.#marks.all,
       marksLeft: this.#marks.left,
       faults: this.#counts.fault,
-      told: merged(...told.map(({ all }) => all)),
-      toldLeft: sumOf(told),
-      commands: merged(typed.all, others.all).map(({ line }) => line),
-      commandsLeft: sumOf([typed, others]),
+      told: mergeByTime(...told.map(({ all }) => all)),
+      toldLeft: totalDropped(told),
+      commands: mergeByTime(typed.all, others.all).map(({ line }) => line),
+      commandsLeft: totalDropped([typed, others]),
       blocks: this.#blocks.all,
       blocksLeft: this.#blocks.left,
       checks: this.#checks.all,
@@ -129,105 +129,108 @@ export class StoryTeller {
     }
   }
 
-  #listOf(type: string): Newest<ToldEvent> {
-    const apart = APART.find((one) => one === type)
-    return apart === undefined ? this.#told : this.#apart[apart]
+  #listOf(type: string): TailBuffer<LogEvent> {
+    const priorityType = PRIORITY_EVENT_TYPES.find((one) => one === type)
+    return priorityType === undefined ? this.#logEvents : this.#priorityEvents[priorityType]
   }
 
-  #start(event: Fields): void {
+  #start(event: JsonObject): void {
     this.#started = {
-      mode: textOf(event.mode) ?? '',
-      nodes: numberOf(event.nodes) ?? 0,
-      seed: numberOf(event.seed),
-      bug: textOf(event.bug) ?? 'none',
-      settings: texts(fieldsOf(event.settings)),
+      mode: asString(event.mode) ?? '',
+      nodes: asFiniteNumber(event.nodes) ?? 0,
+      seed: asFiniteNumber(event.seed),
+      bug: asString(event.bug) ?? 'none',
+      settings: stringFields(asJsonObject(event.settings)),
     }
-    this.#tolerates = numberOf(event.tolerates)
-    this.#termWord = textOf(fieldsOf(event.led)?.term) ?? USUAL_WORDS.term
-    // What was observed while the cluster started, before anybody listened.
-    const observed = fieldsOf(event.observed)
+    this.#tolerates = asFiniteNumber(event.tolerates)
+    this.#termWord = asString(asJsonObject(event.led)?.term) ?? DEFAULT_LEADER_LABELS.term
+    // The `started` event carries the health observed during start-up, before recording began.
+    const observed = asJsonObject(event.observed)
     const state = stateOf(observed?.state)
     if (state !== null && this.#observed.last === undefined)
-      this.#observed.push({ fromNs: numberOf(observed?.since) ?? 0, state, why: textOf(observed?.why) ?? '' })
+      this.#observed.push({ fromNs: asFiniteNumber(observed?.since) ?? 0, state, why: asString(observed?.why) ?? '' })
   }
 
-  #cluster(event: Fields, atNs: number): void {
-    this.#leaders.push({ fromNs: atNs, leader: textOf(event.leader), term: numberOf(event.term) })
-    const predicted = fieldsOf(event.predicted)
+  #cluster(event: JsonObject, atNs: number): void {
+    this.#leaders.push({ fromNs: atNs, leader: asString(event.leader), term: asFiniteNumber(event.term) })
+    const predicted = asJsonObject(event.predicted)
     const state = stateOf(predicted?.state)
-    if (state !== null) this.#predicted.push({ fromNs: atNs, state, why: textOf(predicted?.why) ?? '' })
+    if (state !== null) this.#predicted.push({ fromNs: atNs, state, why: asString(predicted?.why) ?? '' })
   }
 
-  #health(event: Fields, atNs: number): void {
+  #health(event: JsonObject, atNs: number): void {
     const state = stateOf(event.state)
     if (state === null) return
-    const stretch = { fromNs: numberOf(event.fromNs) ?? atNs, state, why: textOf(event.why) ?? '' }
+    const stretch = { fromNs: asFiniteNumber(event.fromNs) ?? atNs, state, why: asString(event.why) ?? '' }
     if (event.which === 'predicted') this.#predicted.push(stretch)
     else this.#observed.push(stretch)
   }
 
-  #mark(kind: 'fault' | 'undone', event: Fields, atNs: number): void {
+  #mark(kind: 'fault' | 'undone', event: JsonObject, atNs: number): void {
     this.#counts[kind] += 1
-    this.#marks.push({ atNs, kind, text: textOf(event.command) ?? textOf(event.text) ?? kind })
+    this.#marks.push({ atNs, kind, text: asString(event.command) ?? asString(event.text) ?? kind })
   }
 
-  #command(event: Fields, atNs: number): void {
-    const text = textOf(event.text)
+  #command(event: JsonObject, atNs: number): void {
+    const text = asString(event.text)
     if (text === null) return
-    const author = textOf(event.author) ?? 'person'
-    const asked: Asked = { atNs, line: { atNs, text, author, scripted: event.scripted === true, answer: null } }
-    this.#commands[author === 'person' ? 'typed' : 'others'].push(asked)
-    this.#open.set(`${atNs} ${text}`, asked)
-    const [oldest] = this.#open.keys()
-    if (this.#open.size > 2 * this.#most && oldest !== undefined) this.#open.delete(oldest)
+    const author = asString(event.author) ?? 'person'
+    const entry: CommandEntry = { atNs, line: { atNs, text, author, scripted: event.scripted === true, answer: null } }
+    this.#commands[author === 'person' ? 'typed' : 'others'].push(entry)
+    this.#unanswered.set(`${atNs} ${text}`, entry)
+    const [oldest] = this.#unanswered.keys()
+    if (this.#unanswered.size > 2 * this.#maxLines && oldest !== undefined) this.#unanswered.delete(oldest)
   }
 
-  #answer(event: Fields, atNs: number): void {
-    const command = textOf(event.command)
-    const answer = fieldsOf(event.answer)
+  #answer(event: JsonObject, atNs: number): void {
+    const command = asString(event.command)
+    const answer = asJsonObject(event.answer)
     if (command === null || answer === null) return
-    const since = `${numberOf(event.sinceNs)} ${command}`
-    const asked = this.#open.get(since)
-    if (asked === undefined) return
-    this.#open.delete(since)
-    asked.line = { ...asked.line, answer: { atNs, status: textOf(answer.status) ?? 'unknown', text: answerWords(command, answer) } }
+    const since = `${asFiniteNumber(event.sinceNs)} ${command}`
+    const entry = this.#unanswered.get(since)
+    if (entry === undefined) return
+    this.#unanswered.delete(since)
+    entry.line = {
+      ...entry.line,
+      answer: { atNs, status: asString(answer.status) ?? 'unknown', text: formatRecordedAnswer(command, answer) },
+    }
   }
 
-  #block(event: Fields, atNs: number): void {
+  #block(event: JsonObject, atNs: number): void {
     const { status, line } = event
-    const heading = textOf(event.heading)
+    const heading = asString(event.heading)
     if (heading === null || typeof status !== 'string' || !isStatus(status)) return
-    this.#blocks.push({ atNs, line: numberOf(line) ?? 0, heading, status })
+    this.#blocks.push({ atNs, line: asFiniteNumber(line) ?? 0, heading, status })
   }
 
-  #check(event: Fields, atNs: number): void {
-    const name = textOf(event.name)
-    const verdict = fieldsOf(event.verdict)
+  #check(event: JsonObject, atNs: number): void {
+    const name = asString(event.name)
+    const verdict = asJsonObject(event.verdict)
     if (name === null || verdict === null || typeof verdict.verdict !== 'string' || !isVerdict(verdict.verdict)) return
     this.#checks.push({
       atNs,
       name,
       verdict: verdict.verdict,
-      why: textOf(verdict.why) ?? '',
-      witness: listOf(verdict.witness)
-        .map((line) => historyEventOf(fieldsOf(line)))
+      why: asString(verdict.why) ?? '',
+      witness: asArray(verdict.witness)
+        .map((line) => parseHistoryEvent(asJsonObject(line)))
         .filter((line) => line !== null),
-      operations: numberOf(verdict.operations) ?? 0,
-      open: numberOf(verdict.open) ?? 0,
-      rows: listOf(verdict.rows).map((row) => listOf(row).map(String)),
+      operations: asFiniteNumber(verdict.operations) ?? 0,
+      open: asFiniteNumber(verdict.open) ?? 0,
+      rows: asArray(verdict.rows).map((row) => asArray(row).map(String)),
     })
   }
 }
 
-/** The line for people that an event brings, if any. */
-export function toldIn(event: Fields): ToldEvent | null {
-  const [atNs, type, text] = [numberOf(event.time), textOf(event.type), textOf(event.text)]
-  // A command stands among the commands.
+/** Returns the event's human-readable log line, or null if it has none. */
+export function logEventOf(event: JsonObject): LogEvent | null {
+  const [atNs, type, text] = [asFiniteNumber(event.time), asString(event.type), asString(event.text)]
+  // Commands are collected separately.
   if (atNs === null || type === null || text === null || type === 'command') return null
-  return { atNs, type, text, node: textOf(event.node) }
+  return { atNs, type, text, node: asString(event.node) }
 }
 
-function sumOf(lists: readonly { readonly left: number }[]): number {
+function totalDropped(lists: readonly { readonly left: number }[]): number {
   return lists.reduce((sum, { left }) => sum + left, 0)
 }
 
@@ -243,6 +246,6 @@ function isVerdict(value: string): value is 'valid' | 'invalid' | 'unknown' {
   return VERDICTS.includes(value)
 }
 
-function texts(fields: Fields | null): Readonly<Record<string, string>> {
+function stringFields(fields: JsonObject | null): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(fields ?? {}).flatMap(([name, value]) => (typeof value === 'string' ? [[name, value]] : [])))
 }

@@ -1,33 +1,33 @@
-/** A run as its folder tells it, read for one page. Times are nanoseconds since the run began. */
+/** The data that a report page is rendered from. Times are nanoseconds since the start of the run. */
 import type { HistoryEvent } from '../../history/types.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Weight } from '../../modes/face.ts'
+import type { RoleClass } from '../../modes/face.ts'
 import type { HealthState } from '../../modes/mode.ts'
-import type { MessageRecord, NodeFace } from '../../stream/events.ts'
+import type { MessageRecord, SampledStatusRow } from '../../stream/events.ts'
 import type { CheckResult, SuiteResult } from '../result.ts'
-import type { ApartStretch } from './apart.ts'
+import type { PartitionPeriod } from './apart.ts'
 
-export interface HealthStretch {
+export interface HealthInterval {
   readonly fromNs: number
   readonly state: HealthState
   readonly why: string
 }
 
-/** A node from this moment until its next stretch. */
-export interface NodeStretch {
+/** A node's state from `fromNs` until its next interval. */
+export interface NodeInterval {
   readonly fromNs: number
-  readonly state: NodeFace['state']
-  readonly weight: Weight
+  readonly state: SampledStatusRow['state']
+  readonly weight: RoleClass
   readonly role: string | null
 }
 
 export interface NodeLane {
   readonly id: EndpointId
-  readonly stretches: readonly NodeStretch[]
+  readonly stretches: readonly NodeInterval[]
 }
 
-/** Who decided from this moment on, as the mode says; null: nobody. */
-export interface LeaderStretch {
+/** The leader from `fromNs` on, or null if there was none. */
+export interface LeaderInterval {
   readonly fromNs: number
   readonly leader: EndpointId | null
   readonly term: number | null
@@ -36,23 +36,23 @@ export interface LeaderStretch {
 export interface FaultMark {
   readonly atNs: number
   readonly kind: 'fault' | 'undone'
-  /** `kill n3`. */
+  /** The fault command, such as `kill n3`. */
   readonly text: string
 }
 
-/** A line for people. */
-export interface ToldEvent {
+/** An event with a human-readable text. */
+export interface LogEvent {
   readonly atNs: number
   readonly type: string
   readonly text: string
   readonly node: EndpointId | null
 }
 
-export interface CommandLine {
+export interface RecordedCommand {
   readonly atNs: number
   readonly text: string
   readonly author: string
-  /** The lab file gave it in the person's name; nobody typed it. */
+  /** Whether the command came from the lab file rather than the keyboard. */
   readonly scripted: boolean
   readonly answer: { readonly atNs: number; readonly status: string; readonly text: string } | null
 }
@@ -64,35 +64,35 @@ export interface BlockMark {
   readonly status: 'begun' | 'passed' | 'failed' | 'unknown' | 'skipped'
 }
 
-export type Outcome = 'ok' | 'fail' | 'info'
+export type ShownOutcome = 'ok' | 'fail' | 'info'
 
-/** One operation, from question to answer; `endNs` null: nobody ever answered. */
+/** An operation from invocation to completion. `endNs` is null if it never completed. */
 export interface ShownOperation {
   readonly client: string
   readonly process: number
   readonly beginNs: number
   readonly endNs: number | null
-  readonly outcome: Outcome
-  /** `put x 1`. */
+  readonly outcome: ShownOutcome
+  /** The request as text, such as `put x 1`. */
   readonly asked: string
-  /** `ok`, `1`, `none`, `unknown timeout`. */
+  /** The result as text, such as `ok`, `1`, `none` or `unknown timeout`. */
   readonly answered: string
   readonly key: string | null
   readonly node: string | null
 }
 
-/** What a client did, at a resolution that a picture can show. */
+/** One client's activity, at the resolution of the timeline chart. */
 export interface ClientTrack {
   readonly client: string
-  readonly counts: Readonly<Record<Outcome, number>>
-  /** One by one; null where there were too many. */
+  readonly counts: Readonly<Record<ShownOutcome, number>>
+  /** The individual operations, or null if there were too many. */
   readonly single: readonly ShownOperation[] | null
-  /** For each slice of the time axis whether an operation of that outcome was under way. */
-  readonly covered: Readonly<Record<Outcome, Uint8Array>>
+  /** For each outcome and time slice, whether such an operation was in flight. */
+  readonly covered: Readonly<Record<ShownOutcome, Uint8Array>>
 }
 
-/** Operations that ended within one span. Latencies in milliseconds, null where nothing was answered ok. */
-export interface Pace {
+/** Counts the operations that ended in one time bucket. The latencies are null if none succeeded. */
+export interface ThroughputBucket {
   readonly fromNs: number
   readonly toNs: number
   readonly ok: number
@@ -102,19 +102,19 @@ export interface Pace {
   readonly p99Ms: number | null
 }
 
-/** A verdict with its witness as operations. */
-export interface Judgement extends Omit<CheckResult, 'witness'> {
-  /** It decides how the run ended; else it was only asked on the way, and whoever asked may have wanted the violation. */
+/** A verdict whose witness has been paired into operations. */
+export interface ReportedCheck extends Omit<CheckResult, 'witness'> {
+  /** Whether this is an end-of-run check that decides the result. A check made during the run may be an expected violation. */
   readonly final: boolean
   readonly atNs: number | null
   readonly witness: readonly ShownOperation[]
-  /** Operations of the witness that are too many to show. */
+  /** Number of witness operations omitted from the page. */
   readonly witnessLeft: number
 }
 
-/** What `result.json` adds to the model: how it ended, and with which program. */
-export type KeptResult = SuiteResult & {
-  /** Of a session nobody says whether it passed: its checks have their verdicts. */
+/** A suite result as saved in a run folder's `result.json`, with its status and program version. */
+export type SavedResult = SuiteResult & {
+  /** An interactive session has verdicts, but no overall pass or fail. */
   readonly kind?: 'lab' | 'session'
   readonly status: string
   readonly version?: string
@@ -122,29 +122,29 @@ export type KeptResult = SuiteResult & {
   readonly platform?: string
 }
 
-/** A span that is worth a close look, and why. */
-export interface Window {
+/** A time range that gets a space-time diagram, with the reasons for selecting it. */
+export interface TimeWindow {
   readonly fromNs: number
   readonly toNs: number
   readonly reasons: readonly string[]
-  /** Shows part of a violation: none of the operations that show it may be thinned away. */
+  /** Whether the window shows part of a violation, whose operations must survive sampling. */
   readonly violation: boolean
 }
 
-/** Everything in a window: what was sent, asked and told. */
-export interface CloseUp {
-  readonly window: Window
-  /** Those with a lane, in the order of the run's. */
+/** The messages, operations and log events within one time window. */
+export interface WindowDetail {
+  readonly window: TimeWindow
+  /** The nodes that have a lane, in the run's node order. */
   readonly nodes: readonly EndpointId[]
-  /** Between those with a lane. */
+  /** The sampled messages between lanes. */
   readonly messages: readonly MessageRecord[]
-  /** All that were recorded in the window by type, those left out of `messages` too. */
+  /** Number of recorded messages by type, including those omitted from `messages`. */
   readonly messageCounts: ReadonlyMap<string, number>
-  /** Passed through the network in that time, but not recorded. */
+  /** Number of messages that crossed the network in this window without being recorded. */
   readonly unrecorded: number
   readonly operations: readonly ShownOperation[]
   readonly operationsLeft: number
-  readonly told: readonly ToldEvent[]
+  readonly told: readonly LogEvent[]
   readonly toldLeft: number
 }
 
@@ -153,7 +153,7 @@ export interface LabText {
   readonly text: string
 }
 
-export interface Story {
+export interface EventSummary {
   readonly started: {
     readonly mode: string
     readonly nodes: number
@@ -163,22 +163,21 @@ export interface Story {
   }
   readonly tolerates: number | null
   readonly lanes: readonly NodeLane[]
-  readonly leaders: readonly LeaderStretch[]
-  /** What the mode calls a term. */
+  readonly leaders: readonly LeaderInterval[]
+  /** The mode's name for a leadership term. */
   readonly termWord: string
-  readonly observed: readonly HealthStretch[]
-  readonly predicted: readonly HealthStretch[]
-  /** Changes of health, of leaders and of nodes that came too thick to keep. */
+  readonly observed: readonly HealthInterval[]
+  readonly predicted: readonly HealthInterval[]
+  /** Number of health, leader and node changes removed by downsampling. */
   readonly changesLeft: number
   readonly marks: readonly FaultMark[]
-  /** Faults and what undid them that were too many to keep; those kept are the newest. */
+  /** Number of older fault marks that were dropped. */
   readonly marksLeft: number
-  /** All faults of the run. */
   readonly faults: number
-  readonly told: readonly ToldEvent[]
-  /** Lines for people that were too many to keep; those kept are the newest. */
+  readonly told: readonly LogEvent[]
+  /** Number of older log events that were dropped. */
   readonly toldLeft: number
-  readonly commands: readonly CommandLine[]
+  readonly commands: readonly RecordedCommand[]
   readonly commandsLeft: number
   readonly blocks: readonly BlockMark[]
   readonly blocksLeft: number
@@ -193,35 +192,35 @@ export interface Story {
     readonly rows: readonly (readonly string[])[]
   }[]
   readonly checksLeft: number
-  /** Are faces in the stream? Without them nobody knows who led. */
+  /** Whether the stream has node status rows. Without them the nodes' roles are unknown. */
   readonly drawn: boolean
   readonly lastNs: number
 }
 
-/** The same at the resolution of one picture. */
-export interface Overview extends Pick<Story, 'observed' | 'predicted' | 'lanes'> {
-  /** Changes that came too thick to show. */
+/** The health and node timelines, downsampled for the whole-run chart. */
+export interface TimelineOverview extends Pick<EventSummary, 'observed' | 'predicted' | 'lanes'> {
+  /** Number of changes removed by downsampling. */
   readonly changesLeft: number
 }
 
-export interface Recording {
-  /** The folder's own name. */
+export interface ReportData {
+  /** The base name of the run folder. */
   readonly name: string
   readonly endNs: number
-  readonly result: KeptResult | null
+  readonly result: SavedResult | null
   readonly lab: LabText | null
-  readonly story: Story
-  readonly overview: Overview
-  /** While not all servers reached each other, oldest first; and how many older stretches had to go. */
-  readonly apart: { readonly stretches: readonly ApartStretch[]; readonly left: number }
+  readonly story: EventSummary
+  readonly overview: TimelineOverview
+  /** The network partition periods, oldest first, and the number of older ones that were dropped. */
+  readonly apart: { readonly stretches: readonly PartitionPeriod[]; readonly left: number }
   readonly clients: readonly ClientTrack[]
-  readonly pace: readonly Pace[]
-  readonly judgements: readonly Judgement[]
-  readonly closeUps: readonly CloseUp[]
-  /** Moments that had to go without a window of their own. */
+  readonly pace: readonly ThroughputBucket[]
+  readonly judgements: readonly ReportedCheck[]
+  readonly closeUps: readonly WindowDetail[]
+  /** Number of notable moments that got no diagram. */
   readonly windowsLeft: number
-  /** Those among them in which a violation shows. */
+  /** Number of those omitted moments that belong to a violation. */
   readonly violationWindowsLeft: number
-  /** Lines of the files that could not be read. */
+  /** Number of unparsable lines in the run's files. */
   readonly unread: number
 }

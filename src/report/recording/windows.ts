@@ -1,48 +1,52 @@
-/** Which moments of a run deserve a close look: what was broken, who took over, what contradicts itself. */
-import type { NodeLane, ShownOperation, Story, Window } from './types.ts'
+/** Selects the time windows that get a space-time diagram: violations, incidents, elections and faults. */
+import type { EventSummary, NodeLane, ShownOperation, TimeWindow } from './types.ts'
 
-/** What is looked at around a moment. Nanoseconds. */
-const BEFORE = 150e6
-const AFTER = 650e6
-const LONGEST = 2_500e6
-/** A face is looked at a few times a second, so what it shows began a while before. */
-const BEFORE_SEEN = 450e6
-/** Around an operation of a violation. */
-const AROUND = 60e6
-/** An operation that waited longer than this is shown at both its ends. */
-const LONG_OPERATION = 1_500e6
+/** Time shown before a notable moment. `AFTER_NS` is the time shown after it. */
+const BEFORE_NS = 150e6
+const AFTER_NS = 650e6
+const MAX_WINDOW_NS = 2_500e6
+/** Node status is sampled a few times a second, so a role change began some time before it was seen. */
+const BEFORE_SAMPLED_NS = 450e6
+const WITNESS_PADDING_NS = 60e6
+/** A longer operation gets separate windows for its start and its end. */
+const LONG_OPERATION_NS = 1_500e6
 
-export interface Moment {
+export interface NotableMoment {
   readonly fromNs: number
   readonly toNs: number
   readonly reason: string
-  /** The higher, the sooner it gets a window. */
+  /** Priority: moments with a higher weight get a window first. */
   readonly weight: number
 }
 
-export interface Chosen {
-  readonly windows: readonly Window[]
-  /** Moments that found no room, and those among them that show a violation. */
+export interface SelectedWindows {
+  readonly windows: readonly TimeWindow[]
+  /** Number of moments that got no window. `violationsLeft` counts those that belong to a violation. */
   readonly left: number
   readonly violationsLeft: number
 }
 
 const WEIGHT = { violation: 100, incident: 60, unhealthy: 40, leader: 30, fault: 20, candidate: 15, undone: 10 } as const
 
-/** In time order, at most `most`; violations come first, and may have up to `mostOfViolations`. */
-export function chooseWindows(moments: readonly Moment[], endNs: number, most: number, mostOfViolations: number): Chosen {
-  const groups: Moment[][] = []
+/** Returns up to `maxWindows` windows in time order. Violations have priority, and may raise the limit to `maxViolationWindows`. */
+export function chooseWindows(
+  moments: readonly NotableMoment[],
+  endNs: number,
+  maxWindows: number,
+  maxViolationWindows: number,
+): SelectedWindows {
+  const groups: NotableMoment[][] = []
   let rest = [...moments]
-  const byWorth = [...moments].sort((a, b) => b.weight - a.weight || a.fromNs - b.fromNs)
-  for (const moment of byWorth) {
+  const byPriority = [...moments].sort((a, b) => b.weight - a.weight || a.fromNs - b.fromNs)
+  for (const moment of byPriority) {
     if (!rest.includes(moment)) continue
-    if (groups.length >= (isOfViolation(moment) ? Math.max(most, mostOfViolations) : most)) continue
+    if (groups.length >= (isOfViolation(moment) ? Math.max(maxWindows, maxViolationWindows) : maxWindows)) continue
     const group = [moment]
     rest = rest.filter((one) => one !== moment)
     for (const near of [...rest].sort((a, b) => a.fromNs - b.fromNs)) {
       const from = Math.min(...group.map(({ fromNs }) => fromNs), near.fromNs)
       const to = Math.max(...group.map(({ toNs }) => toNs), near.toNs)
-      if (to - from > LONGEST || !group.some((one) => near.fromNs <= one.toNs && near.toNs >= one.fromNs)) continue
+      if (to - from > MAX_WINDOW_NS || !group.some((one) => near.fromNs <= one.toNs && near.toNs >= one.fromNs)) continue
       group.push(near)
       rest = rest.filter((one) => one !== near)
     }
@@ -52,11 +56,11 @@ export function chooseWindows(moments: readonly Moment[], endNs: number, most: n
   return { windows, left: rest.length, violationsLeft: rest.filter(isOfViolation).length }
 }
 
-function isOfViolation({ weight }: Moment): boolean {
+function isOfViolation({ weight }: NotableMoment): boolean {
   return weight === WEIGHT.violation
 }
 
-function windowOf(group: readonly Moment[], endNs: number): Window {
+function windowOf(group: readonly NotableMoment[], endNs: number): TimeWindow {
   const inOrder = [...group].sort((a, b) => a.fromNs - b.fromNs)
   return {
     fromNs: Math.max(0, Math.min(...group.map(({ fromNs }) => fromNs))),
@@ -66,61 +70,69 @@ function windowOf(group: readonly Moment[], endNs: number): Window {
   }
 }
 
-/** Everything that may be worth a look. */
-export function momentsOf(
-  story: Story,
+export function notableMoments(
+  story: EventSummary,
   violations: readonly { readonly name: string; readonly witness: readonly ShownOperation[] }[],
-): readonly Moment[] {
-  const around = (atNs: number, reason: string, weight: number, before = BEFORE): Moment => ({
+): readonly NotableMoment[] {
+  const around = (atNs: number, reason: string, weight: number, before = BEFORE_NS): NotableMoment => ({
     fromNs: atNs - before,
-    toNs: atNs - before + BEFORE + AFTER,
+    toNs: atNs - before + BEFORE_NS + AFTER_NS,
     reason,
     weight,
   })
   return [
     ...violations.flatMap(({ name, witness }) => violationMoments(name, witness)),
     ...story.told.filter(({ type }) => type === 'exit' || type === 'finding').map(({ atNs, text }) => around(atNs, text, WEIGHT.incident)),
-    // A cluster that starts is no fall.
+    // Skip the first interval, because a cluster is unhealthy while it starts.
     ...story.observed
       .filter(({ state }, i) => i > 0 && state === 'unhealthy')
       .map(({ fromNs }) => around(fromNs, 'unhealthy', WEIGHT.unhealthy)),
     ...story.lanes.flatMap((lane) =>
-      risings(lane, 'lead').map(({ fromNs, role }) => around(fromNs, `${lane.id} ${role ?? 'leads'}`, WEIGHT.leader, BEFORE_SEEN)),
+      transitionsTo(lane, 'lead').map(({ fromNs, role }) =>
+        around(fromNs, `${lane.id} ${role ?? 'leads'}`, WEIGHT.leader, BEFORE_SAMPLED_NS),
+      ),
     ),
     ...story.lanes.flatMap((lane) =>
-      risings(lane, 'seek').map(({ fromNs, role }) => around(fromNs, `${lane.id} ${role ?? 'seeks'}`, WEIGHT.candidate, BEFORE_SEEN)),
+      transitionsTo(lane, 'seek').map(({ fromNs, role }) =>
+        around(fromNs, `${lane.id} ${role ?? 'seeks'}`, WEIGHT.candidate, BEFORE_SAMPLED_NS),
+      ),
     ),
     ...story.marks.map(({ atNs, kind, text }) => around(atNs, text, WEIGHT[kind])),
   ]
 }
 
-/** All of it in one window if it is short enough, else each operation where it began and ended. */
-function violationMoments(name: string, witness: readonly ShownOperation[]): readonly Moment[] {
+/** Returns one moment for the whole witness if it fits in a window, and otherwise moments for each operation. */
+function violationMoments(name: string, witness: readonly ShownOperation[]): readonly NotableMoment[] {
   const fromNs = Math.min(...witness.map(({ beginNs }) => beginNs))
-  const toNs = Math.max(...witness.map(({ beginNs, endNs }) => endNs ?? beginNs + AFTER))
-  if (toNs - fromNs <= LONGEST - 2 * AROUND)
+  const toNs = Math.max(...witness.map(({ beginNs, endNs }) => endNs ?? beginNs + AFTER_NS))
+  if (toNs - fromNs <= MAX_WINDOW_NS - 2 * WITNESS_PADDING_NS)
     return [
-      { fromNs: fromNs - AROUND, toNs: toNs + AROUND, reason: `${name}: ${witness.map(wordsOf).join(', ')}`, weight: WEIGHT.violation },
+      {
+        fromNs: fromNs - WITNESS_PADDING_NS,
+        toNs: toNs + WITNESS_PADDING_NS,
+        reason: `${name}: ${witness.map(operationLabel).join(', ')}`,
+        weight: WEIGHT.violation,
+      },
     ]
   return witness.flatMap((operation) => operationMoments(name, operation))
 }
 
-function operationMoments(name: string, operation: ShownOperation): readonly Moment[] {
+function operationMoments(name: string, operation: ShownOperation): readonly NotableMoment[] {
   const { beginNs, endNs } = operation
-  const moment = (fromNs: number, toNs: number): Moment => ({
-    fromNs: fromNs - AROUND,
-    toNs: toNs + AROUND,
-    reason: `${name}: ${wordsOf(operation)}`,
+  const moment = (fromNs: number, toNs: number): NotableMoment => ({
+    fromNs: fromNs - WITNESS_PADDING_NS,
+    toNs: toNs + WITNESS_PADDING_NS,
+    reason: `${name}: ${operationLabel(operation)}`,
     weight: WEIGHT.violation,
   })
-  if (endNs !== null && endNs - beginNs <= LONG_OPERATION) return [moment(beginNs, endNs)]
-  return [moment(beginNs, beginNs + AFTER), ...(endNs === null ? [] : [moment(endNs - BEFORE, endNs)])]
+  if (endNs !== null && endNs - beginNs <= LONG_OPERATION_NS) return [moment(beginNs, endNs)]
+  return [moment(beginNs, beginNs + AFTER_NS), ...(endNs === null ? [] : [moment(endNs - BEFORE_NS, endNs)])]
 }
 
-function wordsOf({ client, asked }: ShownOperation): string {
+function operationLabel({ client, asked }: ShownOperation): string {
   return `${client} ${asked}`
 }
 
-function risings({ stretches }: NodeLane, weight: 'lead' | 'seek'): NodeLane['stretches'] {
+function transitionsTo({ stretches }: NodeLane, weight: 'lead' | 'seek'): NodeLane['stretches'] {
   return stretches.filter((stretch, i) => stretch.weight === weight && stretches[i - 1]?.weight !== weight)
 }

@@ -1,64 +1,64 @@
-/** A small cluster on a calm network, for scenarios that lead to one moment step by step. */
+/** Creates a small cluster on a fault-free network, for directed scenarios that steer it into one specific state. */
 import type { EndpointId, OperationResult } from '../../machine/contract.ts'
 import { SECOND } from '../../machine/time.ts'
 import type { Mode } from '../../modes/mode.ts'
-import type { Endpoint } from '../endpoint.ts'
-import { type Monitor, Violation } from '../monitor.ts'
-import { CALM, type NetworkProfile } from '../network.ts'
+import type { SimEndpoint } from '../endpoint.ts'
+import { type InvariantChecker, Violation } from '../monitor.ts'
+import { FAULT_FREE_NETWORK, type NetworkProfile } from '../network.ts'
 import { defaultSettings } from '../scenario.ts'
-import { Trace } from '../trace.ts'
-import { drawTrial } from '../trials.ts'
+import { SimTrace } from '../trace.ts'
+import { drawSimTest } from '../trials.ts'
 import { World } from '../world.ts'
 
 export const CLIENTS: readonly EndpointId[] = ['c1', 'c2', 'c3', 'c4', 'c5']
 
-/** Of virtual time. */
-const LONGEST_US = 40 * SECOND
+/** Limit on the virtual time that a scenario waits for a condition. */
+const MAX_WAIT_US = 40 * SECOND
 
-export interface CalmWorldOptions {
+export interface FaultFreeWorldOptions {
   readonly mode: Mode
   readonly seed: number
   readonly bug: string
   readonly nodes: readonly EndpointId[]
-  /** Nodes that are not there at first. */
+  /** Nodes that are not started at first, and may join later. */
   readonly spares?: readonly EndpointId[]
-  /** On top of the defaults. */
+  /** Overrides of the default settings. */
   readonly settings: Readonly<Record<string, string>>
   readonly network?: NetworkProfile
-  monitor(nodes: readonly EndpointId[]): Monitor
+  createChecker(nodes: readonly EndpointId[]): InvariantChecker
   onResult?(client: EndpointId, result: OperationResult): void
 }
 
-export function calmWorld({
+export function createFaultFreeWorld({
   mode,
   seed,
   bug,
   nodes,
   spares = [],
   settings,
-  network = CALM,
-  monitor,
+  network = FAULT_FREE_NETWORK,
+  createChecker,
   onResult = () => {},
-}: CalmWorldOptions): World {
+}: FaultFreeWorldOptions): World {
   const scenario = {
-    ...drawTrial(mode, seed).scenario,
+    ...drawSimTest(mode, seed).scenario,
     ...{ nodes, spares, settings: { ...defaultSettings(mode), ...settings }, network },
     syncUs: [100, 200] as const,
     timerLateUs: 0,
   }
-  const world = new World({ mode, bug, scenario, monitor: monitor(nodes), trace: new Trace(null), onResult })
+  const world = new World({ mode, bug, scenario, checker: createChecker(nodes), trace: new SimTrace(null), onResult })
   world.boot()
   for (const id of CLIENTS) world.addClient(id)
   return world
 }
 
-export function idsOf(nodes: readonly Endpoint[]): readonly EndpointId[] {
+export function idsOf(nodes: readonly SimEndpoint[]): readonly EndpointId[] {
   return nodes.map(({ id }) => id)
 }
 
-/** Both ways, between all of these and all of those. */
-export function setLinks(world: World, some: readonly EndpointId[], others: readonly EndpointId[], change: 'cut' | 'join'): void {
-  for (const a of some) {
+/** Blocks or unblocks all links between the two groups, in both directions. */
+export function setLinks(world: World, group: readonly EndpointId[], others: readonly EndpointId[], change: 'cut' | 'join'): void {
+  for (const a of group) {
     for (const b of others) {
       world.network[change](a, b)
       world.network[change](b, a)
@@ -66,13 +66,13 @@ export function setLinks(world: World, some: readonly EndpointId[], others: read
   }
 }
 
-/** Between one node and all the others. */
-export function setLinksOf(world: World, alone: Endpoint, change: 'cut' | 'join'): void {
-  const others = idsOf(world.nodes.filter((node) => node !== alone))
-  setLinks(world, [alone.id], others, change)
+/** Blocks or unblocks all links between one node and the other nodes. */
+export function setLinksOf(world: World, target: SimEndpoint, change: 'cut' | 'join'): void {
+  const others = idsOf(world.nodes.filter((node) => node !== target))
+  setLinks(world, [target.id], others, change)
 }
 
-/** A scenario that does not come to its moment says so: what it then shows would mean nothing. */
-export function until(world: World, what: string, holds: () => boolean): void {
-  if (!world.runUntil(world.now() + LONGEST_US, holds)) throw new Violation('scenario', `it never came that ${what}`)
+/** Runs until the condition holds. Throws Violation on timeout, since a scenario that misses its target state proves nothing. */
+export function runUntilOrFail(world: World, what: string, holds: () => boolean): void {
+  if (!world.runUntil(world.now() + MAX_WAIT_US, holds)) throw new Violation('scenario', `it never came that ${what}`)
 }

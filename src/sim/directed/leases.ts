@@ -1,97 +1,97 @@
-/** What makes a lease of Raft wrong where one of its rules is left out: a leader answers a read alone while a later one is there. */
+/** Directed scenarios for lease reads. If one lease rule is missing, an old leader serves a read after a new leader was elected. */
 import { MS, SECOND } from '../../machine/time.ts'
 import { raft } from '../../modes/raft/raft.ts'
-import type { Endpoint } from '../endpoint.ts'
+import type { SimEndpoint } from '../endpoint.ts'
 import { Violation } from '../monitor.ts'
-import { RaftMonitor } from '../raft-invariants.ts'
+import { RaftInvariantChecker } from '../raft-invariants.ts'
 import type { World } from '../world.ts'
-import { calmWorld, setLinksOf } from './calm-world.ts'
-import { leaderAmong } from './raft.ts'
+import { createFaultFreeWorld, setLinksOf } from './calm-world.ts'
+import { waitForLeaderAmong } from './raft.ts'
 
-interface Led {
+interface LeasedCluster {
   readonly world: World
-  readonly old: Endpoint
-  readonly others: readonly Endpoint[]
+  readonly oldLeader: SimEndpoint
+  readonly others: readonly SimEndpoint[]
 }
 
-/** A cluster whose leader holds a lease. */
-function led(seed: number, bug: string, settings: Readonly<Record<string, string>>): Led {
+/** Starts a cluster whose leader holds a lease. */
+function startLeasedCluster(seed: number, bug: string, settings: Readonly<Record<string, string>>): LeasedCluster {
   const nodes = ['n1', 'n2', 'n3']
-  const monitor = (ids: readonly string[]): RaftMonitor => new RaftMonitor(ids)
-  const world = calmWorld({ mode: raft, seed, bug, nodes, settings: { reads: 'lease', ...settings }, monitor })
-  const old = leaderAmong(world, world.nodes)
+  const createChecker = (ids: readonly string[]): RaftInvariantChecker => new RaftInvariantChecker(ids)
+  const world = createFaultFreeWorld({ mode: raft, seed, bug, nodes, settings: { reads: 'lease', ...settings }, createChecker })
+  const oldLeader = waitForLeaderAmong(world, world.nodes)
   world.invoke('c1', { id: 1, f: 'put', key: 'k', value: 'old', timeoutUs: SECOND })
   world.runUntil(world.now() + SECOND)
-  return { world, old, others: world.nodes.filter((node) => node !== old) }
+  return { world, oldLeader, others: world.nodes.filter((node) => node !== oldLeader) }
 }
 
-/** The monitor says whether the old leader may answer this. */
-function readAt({ world, old }: Led): void {
-  world.invoke('c2', { id: 2, f: 'get', key: 'k', value: null, via: old.id, timeoutUs: SECOND })
+/** Sends a read to the old leader. The invariant checker decides whether it may be served. */
+function readAtOldLeader({ world, oldLeader }: LeasedCluster): void {
+  world.invoke('c2', { id: 2, f: 'get', key: 'k', value: null, via: oldLeader.id, timeoutUs: SECOND })
   world.runUntil(world.now() + 5 * MS)
 }
 
-/** The answers to one round of heartbeats are held back until somebody else leads. */
-export function answersComeLate(bug: string, seed: number): void {
-  const cluster = led(seed, bug, { election: '300ms-2s' })
-  const { world, old, others } = cluster
-  for (const { id } of others) world.network.hold(id, old.id)
+/** The replies to one heartbeat round are delayed until another leader is elected. */
+export function delayedHeartbeatReplies(bug: string, seed: number): void {
+  const cluster = startLeasedCluster(seed, bug, { election: '300ms-2s' })
+  const { world, oldLeader, others } = cluster
+  for (const { id } of others) world.network.hold(id, oldLeader.id)
   world.runUntil(world.now() + 150 * MS)
-  setLinksOf(world, old, 'cut')
-  leaderAmong(world, others)
-  for (const { id } of others) world.network.join(id, old.id)
+  setLinksOf(world, oldLeader, 'cut')
+  waitForLeaderAmong(world, others)
+  for (const { id } of others) world.network.join(id, oldLeader.id)
   world.releaseHeld()
-  readAt(cluster)
+  readAtOldLeader(cluster)
 }
 
-/** It sleeps while somebody else is elected, and the first thing that it finds is a read. */
-export function readerSleeps(bug: string, seed: number): void {
-  const cluster = led(seed, bug, {})
-  const { world, old, others } = cluster
-  setLinksOf(world, old, 'cut')
-  world.sleep(old)
-  leaderAmong(world, others)
-  readAt(cluster)
-  world.wake(old)
+/** The leader is paused while another is elected, and a read is its first input when it resumes. */
+export function pausedLeaseHolder(bug: string, seed: number): void {
+  const cluster = startLeasedCluster(seed, bug, {})
+  const { world, oldLeader, others } = cluster
+  setLinksOf(world, oldLeader, 'cut')
+  world.pause(oldLeader)
+  waitForLeaderAmong(world, others)
+  readAtOldLeader(cluster)
+  world.resume(oldLeader)
   world.runUntil(world.now() + 5 * MS)
 }
 
-/** Its clock is slow, so that its lease lasts longer than it believes. */
-export function clockIsSlow(bug: string, seed: number): void {
-  const cluster = led(seed, bug, { election: '1s-1100ms' })
-  const { world, old, others } = cluster
-  world.bendClock(old, 0.7, 0)
+/** The leader's clock runs slow, so it overestimates how long its lease is valid. */
+export function slowLeaderClock(bug: string, seed: number): void {
+  const cluster = startLeasedCluster(seed, bug, { election: '1s-1100ms' })
+  const { world, oldLeader, others } = cluster
+  world.skewClock(oldLeader, 0.7, 0)
   world.runUntil(world.now() + SECOND)
-  setLinksOf(world, old, 'cut')
-  leaderAmong(world, others)
-  readAt(cluster)
+  setLinksOf(world, oldLeader, 'cut')
+  waitForLeaderAmong(world, others)
+  readAtOldLeader(cluster)
 }
 
-/** A node that hears no leader asks for votes all the time, and a voter that has just made a promise restarts. */
-export function voterRestarts(bug: string, seed: number): void {
-  const cluster = led(seed, bug, { election: '1s-1100ms', 'pre-vote': 'off' })
-  const { world, old, others } = cluster
+/** A node that is cut off from the leader keeps campaigning, while a voter that has just made a lease promise restarts. */
+export function voterRestartDuringLease(bug: string, seed: number): void {
+  const cluster = startLeasedCluster(seed, bug, { election: '1s-1100ms', 'pre-vote': 'off' })
+  const { world, oldLeader, others } = cluster
   const [candidate, voter] = others
   if (candidate === undefined || voter === undefined) throw new Violation('scenario', 'three nodes are needed')
-  world.network.cut(old.id, candidate.id)
-  world.network.cut(candidate.id, old.id)
-  const asks = (): boolean => (candidate.inspect({ what: 'status' }) as { role: string }).role === 'candidate'
-  world.runUntil(world.now() + 5 * SECOND, asks)
-  setLinksOf(world, old, 'cut')
+  world.network.cut(oldLeader.id, candidate.id)
+  world.network.cut(candidate.id, oldLeader.id)
+  const isCandidate = (): boolean => (candidate.inspect({ what: 'status' }) as { role: string }).role === 'candidate'
+  world.runUntil(world.now() + 5 * SECOND, isCandidate)
+  setLinksOf(world, oldLeader, 'cut')
   world.crash(voter, false)
   world.restart(voter)
-  leaderAmong(world, others)
-  readAt(cluster)
+  waitForLeaderAmong(world, others)
+  readAtOldLeader(cluster)
 }
 
-/** It hands over its lead, and does not hear that this worked. */
-export function leadIsHandedOver(bug: string, seed: number): void {
-  const cluster = led(seed, bug, { election: '1s-1100ms' })
-  const { world, old, others } = cluster
+/** The leader transfers leadership and never learns that the transfer succeeded. */
+export function transferDuringLease(bug: string, seed: number): void {
+  const cluster = startLeasedCluster(seed, bug, { election: '1s-1100ms' })
+  const { world, oldLeader, others } = cluster
   const [next] = others
   if (next === undefined) throw new Violation('scenario', 'two nodes are needed')
-  for (const { id } of others) world.network.cut(id, old.id)
+  for (const { id } of others) world.network.cut(id, oldLeader.id)
   world.invoke('c3', { id: 3, f: 'transfer', key: next.id, value: null, timeoutUs: SECOND })
-  leaderAmong(world, others)
-  readAt(cluster)
+  waitForLeaderAmong(world, others)
+  readAtOldLeader(cluster)
 }

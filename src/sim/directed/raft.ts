@@ -1,15 +1,15 @@
-/** Moments of Raft that the shared fault mix hardly ever meets. */
+/** Directed Raft scenarios around node restarts, which random faults almost never produce. */
 import type { EndpointId, OperationResult } from '../../machine/contract.ts'
 import { MS, SECOND } from '../../machine/time.ts'
 import { raft } from '../../modes/raft/raft.ts'
-import type { Endpoint } from '../endpoint.ts'
+import type { SimEndpoint } from '../endpoint.ts'
 import { Violation } from '../monitor.ts'
-import { CALM } from '../network.ts'
-import { RaftMonitor } from '../raft-invariants.ts'
+import { FAULT_FREE_NETWORK } from '../network.ts'
+import { RaftInvariantChecker } from '../raft-invariants.ts'
 import type { World } from '../world.ts'
-import { CLIENTS, calmWorld, setLinksOf } from './calm-world.ts'
+import { CLIENTS, createFaultFreeWorld, setLinksOf } from './calm-world.ts'
 
-/** Small appends, and a leader that does not mind being alone. */
+/** Creates a world with small appends and without CheckQuorum, so that an isolated leader stays leader. */
 function raftWorld(
   seed: number,
   bug: string,
@@ -17,21 +17,21 @@ function raftWorld(
   onResult?: (client: EndpointId, result: OperationResult) => void,
 ): World {
   const settings = { ...raft.presets.paper, 'batch-size': '200' }
-  const monitor = (ids: readonly EndpointId[]): RaftMonitor => new RaftMonitor(ids)
-  return calmWorld({ ...{ mode: raft, seed, bug, nodes, settings, monitor }, ...(onResult && { onResult }) })
+  const createChecker = (ids: readonly EndpointId[]): RaftInvariantChecker => new RaftInvariantChecker(ids)
+  return createFaultFreeWorld({ ...{ mode: raft, seed, bug, nodes, settings, createChecker }, ...(onResult && { onResult }) })
 }
 
-export function leaderAmong(world: World, nodes: readonly Endpoint[]): Endpoint {
-  const leads = (): Endpoint | undefined =>
+export function waitForLeaderAmong(world: World, nodes: readonly SimEndpoint[]): SimEndpoint {
+  const findLeader = (): SimEndpoint | undefined =>
     nodes.find((node) => (node.inspect({ what: 'status' }) as { role: string } | null)?.role === 'leader')
-  world.runUntil(world.now() + 5 * SECOND, () => leads() !== undefined)
-  const leader = leads()
+  world.runUntil(world.now() + 5 * SECOND, () => findLeader() !== undefined)
+  const leader = findLeader()
   if (leader === undefined) throw new Violation('liveness', 'nobody leads after 5 s')
   return leader
 }
 
-/** Every client puts at this node; the answers, if any come, are there afterwards. */
-function putAll(world: World, round: number, via: Endpoint): void {
+/** Sends one put from every client to this node, and runs until all have completed or timed out. */
+function putAll(world: World, round: number, via: SimEndpoint): void {
   for (const [i, client] of CLIENTS.entries()) {
     world.invoke(client, {
       id: round * 10 + i,
@@ -46,58 +46,59 @@ function putAll(world: World, round: number, via: Endpoint): void {
 }
 
 /**
- * A leader alone takes writes that cannot commit. Back under a new leader, its disk is too slow to cut them before it loses power, so
- * they are there again in its next life. The new leader knows that a life ended and offers its log from the start, in small pieces.
+ * An isolated leader appends writes that cannot commit. It rejoins under a new leader but loses power before the truncation is durable, so
+ * the entries reappear after its restart. The new leader sees the new incarnation and resends its log in small appends.
  */
-export function tailThatComesBack(bug: string, seed: number): void {
+export function truncatedTailReturns(bug: string, seed: number): void {
   const world = raftWorld(seed, bug, ['n1', 'n2', 'n3'])
-  const old = leaderAmong(world, world.nodes)
-  putAll(world, 1, old)
-  setLinksOf(world, old, 'cut')
-  putAll(world, 2, old)
-  const next = leaderAmong(
+  const oldLeader = waitForLeaderAmong(world, world.nodes)
+  putAll(world, 1, oldLeader)
+  setLinksOf(world, oldLeader, 'cut')
+  putAll(world, 2, oldLeader)
+  const next = waitForLeaderAmong(
     world,
-    world.nodes.filter((node) => node !== old),
+    world.nodes.filter((node) => node !== oldLeader),
   )
   putAll(world, 3, next)
-  world.slowDisk(old.id, 10 * SECOND)
-  setLinksOf(world, old, 'join')
+  world.slowDisk(oldLeader.id, 10 * SECOND)
+  setLinksOf(world, oldLeader, 'join')
   world.runUntil(world.now() + 300 * MS)
-  world.crash(old, true)
-  world.slowDisk(old.id, 0)
-  world.restart(old)
+  world.crash(oldLeader, true)
+  world.slowDisk(oldLeader.id, 0)
+  world.restart(oldLeader)
   world.runUntil(world.now() + 3 * SECOND)
 }
 
-const LATE_US = 3 * SECOND
+const DUPLICATE_DELAY_US = 3 * SECOND
 
 /**
- * A follower refuses a write for certain, restarts, and comes to lead while a second copy of the write is still under way. It must not show in the
- * end.
+ * A follower definitely refuses a write, restarts, and becomes leader while a duplicate of the write is still in flight. The write must
+ * never be applied.
  */
-export function copyForAFormerLife(bug: string, seed: number): void {
+export function duplicateForOldIncarnation(bug: string, seed: number): void {
   const outcomes: string[] = []
   const world = raftWorld(seed, bug, ['n1', 'n2'], (_client, { outcome }) => outcomes.push(outcome))
-  const leader = leaderAmong(world, world.nodes)
+  const leader = waitForLeaderAmong(world, world.nodes)
   const follower = world.nodes.find((node) => node !== leader) ?? leader
   const write = { f: 'put', key: 'k', value: 'v', timeoutUs: SECOND }
   world.invoke('c1', { ...write, id: 1, key: 'other' })
   world.invoke('c1', { ...write, id: 2, f: 'get', value: null, via: follower.id })
   world.runUntil(world.now() + SECOND)
-  world.network.shape({ ...CALM, duplicate: 1, lateCopies: 1, lateUs: LATE_US })
+  world.network.setProfile({ ...FAULT_FREE_NETWORK, duplicate: 1, lateCopies: 1, lateUs: DUPLICATE_DELAY_US })
   world.invoke('c1', { ...write, id: 3, via: follower.id })
   world.runUntil(world.now() + 100 * MS)
-  world.network.shape(CALM)
+  world.network.setProfile(FAULT_FREE_NETWORK)
   if (outcomes.join() !== 'ok,ok,fail')
     throw new Violation('scenario', `the follower should have refused the write, but clients heard ${outcomes.join(' ')}`)
   world.crash(follower, false)
   world.restart(follower)
-  for (let tries = 0; leaderAmong(world, world.nodes) !== follower && tries < 10; tries++) {
+  for (let tries = 0; waitForLeaderAmong(world, world.nodes) !== follower && tries < 10; tries++) {
     world.crash(leader, false)
     world.runUntil(world.now() + 200 * MS)
     world.restart(leader)
   }
-  world.runUntil(world.now() + LATE_US)
-  const shows = world.nodes.find((node) => (node.inspect({ what: 'peek', key: 'k' }) as { value: string | null }).value !== null)
-  if (shows !== undefined) throw new Violation('refused for certain', `${shows.id} has a write that was refused for certain`)
+  world.runUntil(world.now() + DUPLICATE_DELAY_US)
+  const nodeWithWrite = world.nodes.find((node) => (node.inspect({ what: 'peek', key: 'k' }) as { value: string | null }).value !== null)
+  if (nodeWithWrite !== undefined)
+    throw new Violation('refused for certain', `${nodeWithWrite.id} has a write that was refused for certain`)
 }

@@ -1,70 +1,70 @@
-/** Reads from copies in primary mode: what a client was shown, judged by the check that labs use. */
-import { sessions } from '../../check/sessions.ts'
+/** Directed scenarios for replica reads in primary mode, judged by the same session-guarantee checker that labs use. */
+import { sessionsChecker } from '../../check/sessions.ts'
 import type { Verdict } from '../../check/types.ts'
 import type { EndpointId } from '../../machine/contract.ts'
-import type { ServerStatus } from '../../modes/primary/inspect.ts'
+import type { PrimaryNodeStatus } from '../../modes/primary/inspect.ts'
 import { MONITOR } from '../../modes/primary/monitor-ids.ts'
 import { primary } from '../../modes/primary/primary.ts'
-import { readStatus } from '../../modes/primary/view.ts'
+import { asPrimaryNodeStatus } from '../../modes/primary/view.ts'
 import { Violation } from '../monitor.ts'
-import { PrimaryMonitor } from '../primary-invariants.ts'
-import { Scene } from './scene.ts'
+import { PrimaryInvariantChecker } from '../primary-invariants.ts'
+import { DirectedCluster } from './scene.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 100_000 }
 const NODES: readonly EndpointId[] = ['n1', 'n2', 'n3']
 const REPLICA = 'n3'
 
-/** Two servers that may lead, and a replica that is only there to be read. */
-export class Readers extends Scene {
+/** A cluster of two servers that can become primary, and one read-only replica. */
+export class ReplicaReadScene extends DirectedCluster {
   constructor(seed: number, bug: string, settings: Readonly<Record<string, string>>) {
-    const monitor = (ids: readonly EndpointId[]): PrimaryMonitor => new PrimaryMonitor(ids, undefined, false)
-    super({ mode: primary, seed, bug, nodes: NODES, settings: { replicas: '1', ...settings }, monitor })
-    this.ask('c5', 'put', 'k', 'first')
-    this.until('the replica has it', () => this.status(REPLICA)?.last === this.status(this.lead())?.last)
+    const createChecker = (ids: readonly EndpointId[]): PrimaryInvariantChecker => new PrimaryInvariantChecker(ids, undefined, false)
+    super({ mode: primary, seed, bug, nodes: NODES, settings: { replicas: '1', ...settings }, createChecker })
+    this.sendAndWait('c5', 'put', 'k', 'first')
+    this.until('the replica has it', () => this.status(REPLICA)?.last === this.status(this.primaryId())?.last)
   }
 
-  status(id: EndpointId): ServerStatus | null {
-    return readStatus(this.world.nodes.find((node) => node.id === id)?.inspect({ what: 'status' }))
+  status(id: EndpointId): PrimaryNodeStatus | null {
+    return asPrimaryNodeStatus(this.world.nodes.find((node) => node.id === id)?.inspect({ what: 'status' }))
   }
 
-  lead(): EndpointId {
+  primaryId(): EndpointId {
     return NODES.find((id) => this.status(id)?.serves === true) ?? ''
   }
 
-  /** From now on the replica gets nothing more from whoever leads. */
+  /** Holds back all further messages from the primary to the replica. */
   holdReplica(): void {
-    this.world.network.hold(this.lead(), REPLICA)
+    this.world.network.hold(this.primaryId(), REPLICA)
   }
 
-  judge(): Verdict {
-    return sessions.check(this.history, LIMITS)
+  checkSessions(): Verdict {
+    return sessionsChecker.check(this.history, LIMITS)
   }
 
-  mustKeepSessions(): void {
-    const { verdict, why } = this.judge()
+  assertSessionGuarantees(): void {
+    const { verdict, why } = this.checkSessions()
     if (verdict === 'invalid') throw new Violation('sessions', why)
   }
 }
 
-/** A client sees a new value at one server, and then asks the replica, which does not have it. */
+/** A client reads a new value at the primary, and then reads from a replica that does not have it yet. */
 export function replicaIsBehind(bug: string, seed: number): void {
-  const readers = new Readers(seed, bug, { reads: 'position' })
-  readers.holdReplica()
-  readers.ask('c1', 'put', 'k', 'second')
-  readers.ask('c2', 'get', 'k', null, { via: readers.lead() })
-  readers.ask('c2', 'get', 'k', null, { via: REPLICA })
-  readers.mustKeepSessions()
+  const scene = new ReplicaReadScene(seed, bug, { reads: 'position' })
+  scene.holdReplica()
+  scene.sendAndWait('c1', 'put', 'k', 'second')
+  scene.sendAndWait('c2', 'get', 'k', null, { via: scene.primaryId() })
+  scene.sendAndWait('c2', 'get', 'k', null, { via: REPLICA })
+  scene.assertSessionGuarantees()
 }
 
-/** A primary is cut off, and has more entries than its successor; but they are others. A client writes at the successor, and reads at the old one. */
+/** A partitioned old primary has a longer but divergent log. A client writes at the new primary and then reads at the old one. */
 export function oldPrimaryHasMore(bug: string, seed: number): void {
-  const readers = new Readers(seed, bug, { reads: 'position' })
-  const old = readers.lead()
-  readers.cut([old], [...NODES.filter((id) => id !== old), MONITOR])
-  // None of them hears an answer.
-  for (const client of ['c2', 'c3', 'c4', 'c5']) readers.begin(client, 'put', 'other', client, { via: old })
-  readers.until('another one leads', () => readers.lead() !== '' && readers.lead() !== old)
-  readers.ask('c1', 'put', 'k', 'second', { via: readers.lead() })
-  readers.ask('c1', 'get', 'k', null, { via: old })
-  readers.mustKeepSessions()
+  const scene = new ReplicaReadScene(seed, bug, { reads: 'position' })
+  const old = scene.primaryId()
+  scene.cut([old], [...NODES.filter((id) => id !== old), MONITOR])
+  // These writes lengthen the old primary's log and are never acknowledged.
+  for (const client of ['c2', 'c3', 'c4', 'c5']) scene.send(client, 'put', 'other', client, { via: old })
+  scene.until('another one leads', () => scene.primaryId() !== '' && scene.primaryId() !== old)
+  scene.sendAndWait('c1', 'put', 'k', 'second', { via: scene.primaryId() })
+  scene.sendAndWait('c1', 'get', 'k', null, { via: old })
+  scene.assertSessionGuarantees()
 }

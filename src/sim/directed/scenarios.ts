@@ -1,58 +1,67 @@
-/** The variants that random seeds are unlikely to catch, and the scenario that leads each to its moment. */
+/** Maps each known-bad variant that random seeds rarely catch to a directed scenario that exposes it. */
 import { AssertionFailed } from '../../machine/assert.ts'
 import { Violation } from '../monitor.ts'
-import { confirmedLongAgo, forgetsTheNewcomer, silentAndAskedToLeave } from './dynamo.ts'
-import { answersComeLate, clockIsSlow, leadIsHandedOver, readerSleeps, voterRestarts } from './leases.ts'
-import { twoLeadersChangeMembers } from './members.ts'
-import { answerComesLate, copyIsOlder, joinerIsTheLast, monitorLosesPower, oldPrimaryIsHeard } from './primary.ts'
-import { copyForAFormerLife, tailThatComesBack } from './raft.ts'
+import { leaveWhileIsolated, staleHandoffConfirmation, wipedReplicaForgetsJoin } from './dynamo.ts'
+import { delayedHeartbeatReplies, pausedLeaseHolder, slowLeaderClock, transferDuringLease, voterRestartDuringLease } from './leases.ts'
+import { competingMembershipChanges } from './members.ts'
+import {
+  delayedLeaseReply,
+  deposedPrimaryReachesSuccessor,
+  monitorLosesPower,
+  onlyLaggingBackupSurvives,
+  outdatedSnapshotInstalled,
+} from './primary.ts'
+import { duplicateForOldIncarnation, truncatedTailReturns } from './raft.ts'
 import { oldPrimaryHasMore, replicaIsBehind } from './reads.ts'
-import { answerIsLostInAMove, controllerDiesInAMove, orderComesLate } from './sharded.ts'
+import { controllerCrashesDuringMigration, delayedDropCommand, replyLostDuringMigration } from './sharded.ts'
 import { groupIsSilent, nullIsWritten, rowMoves } from './tables.ts'
-import { mapIsLost, mapRunsTwice, resultIsSafe, sleeperIsLate } from './tasks.ts'
+import { mapIsLost, mapRunsTwice, pausedWorkerFinishesLate, workerCrashesAfterReduce } from './tasks.ts'
 
-/** Throws Violation when a rule is broken. */
-type Scenario = (bug: string, seed: number) => void
+/** A scenario throws Violation if an invariant is broken. */
+type DirectedScenario = (bug: string, seed: number) => void
 
-const SCENARIOS: ReadonlyMap<string, Scenario> = new Map([
-  ['raft ack-last', tailThatComesBack],
-  ['raft any-life', copyForAFormerLife],
-  ['raft lease-from-answer', answersComeLate],
-  ['raft lease-by-timer', readerSleeps],
-  ['raft no-lease-margin', clockIsSlow],
-  ['raft forget-promise', voterRestarts],
-  ['raft lease-after-transfer', leadIsHandedOver],
-  ['raft one-step-change', twoLeadersChangeMembers],
-  ['dynamo silence-removes', silentAndAskedToLeave],
-  ['dynamo old-confirmation', confirmedLongAgo],
-  ['dynamo trust-one-map', forgetsTheNewcomer],
+const SCENARIOS: ReadonlyMap<string, DirectedScenario> = new Map([
+  ['raft ack-last', truncatedTailReturns],
+  ['raft any-life', duplicateForOldIncarnation],
+  ['raft lease-from-answer', delayedHeartbeatReplies],
+  ['raft lease-by-timer', pausedLeaseHolder],
+  ['raft no-lease-margin', slowLeaderClock],
+  ['raft forget-promise', voterRestartDuringLease],
+  ['raft lease-after-transfer', transferDuringLease],
+  ['raft one-step-change', competingMembershipChanges],
+  ['dynamo silence-removes', leaveWhileIsolated],
+  ['dynamo old-confirmation', staleHandoffConfirmation],
+  ['dynamo trust-one-map', wipedReplicaForgetsJoin],
   ['jobs keep-lost-maps', mapIsLost],
-  ['jobs rerun-all', resultIsSafe],
-  ['jobs no-rename', sleeperIsLate],
+  ['jobs rerun-all', workerCrashesAfterReduce],
+  ['jobs no-rename', pausedWorkerFinishesLate],
   ['jobs random-map', mapRunsTwice],
-  ['primary lease-from-reply', answerComesLate],
-  ['primary whole-too-early', joinerIsTheLast],
+  ['primary lease-from-reply', delayedLeaseReply],
+  ['primary whole-too-early', onlyLaggingBackupSurvives],
   ['primary forget-map', monitorLosesPower],
-  ['primary old-copy', copyIsOlder],
-  ['primary accept-old-epoch', oldPrimaryIsHeard],
+  ['primary old-copy', outdatedSnapshotInstalled],
+  ['primary accept-old-epoch', deposedPrimaryReachesSuccessor],
   ['primary forget-position', replicaIsBehind],
   ['primary position-across-epochs', oldPrimaryHasMore],
-  ['sharded sessions-stay-behind', answerIsLostInAMove],
-  ['sharded install-twice', controllerDiesInAMove],
-  ['sharded accept-old-map', orderComesLate],
+  ['sharded sessions-stay-behind', replyLostDuringMigration],
+  ['sharded install-twice', controllerCrashesDuringMigration],
+  ['sharded accept-old-map', delayedDropCommand],
   ['sharded null-nowhere', nullIsWritten],
   ['sharded move-inserts-only', rowMoves],
   ['sharded gather-ignores-silent', groupIsSilent],
 ])
 
-export function hasScenario(mode: string, bug: string): boolean {
+export function hasDirectedScenario(mode: string, bug: string): boolean {
   return SCENARIOS.has(`${mode} ${bug}`)
 }
 
-/** What the variant's own scenario finds under this seed; `running` is the variant that plays it, or `none`. Null: nothing. */
-export function playScenario(mode: string, bug: string, seed: number, running = bug): Violation | null {
+/**
+ * Runs the directed scenario of `bug` and returns its violation, or null. `activeBug` is the variant to enable; `none` runs the correct
+ * protocol.
+ */
+export function runDirectedScenario(mode: string, bug: string, seed: number, activeBug = bug): Violation | null {
   try {
-    SCENARIOS.get(`${mode} ${bug}`)?.(running, seed)
+    SCENARIOS.get(`${mode} ${bug}`)?.(activeBug, seed)
     return null
   } catch (error) {
     if (error instanceof Violation) return error

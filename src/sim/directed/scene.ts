@@ -1,75 +1,84 @@
-/** A small cluster on a calm network, the history of its clients, and the verbs that lead it to one moment. */
+/**
+ * A small simulated cluster for directed scenarios, with methods to send requests, advance time and block links. Records the clients'
+ * history.
+ */
 import type { HistoryEvent } from '../../history/types.ts'
 import type { EndpointId, Operation, OperationResult } from '../../machine/contract.ts'
 import { MS } from '../../machine/time.ts'
-import { Recorder } from '../recorder.ts'
+import { SimHistoryRecorder } from '../recorder.ts'
 import type { World } from '../world.ts'
-import { type CalmWorldOptions, calmWorld, setLinks, until } from './calm-world.ts'
+import { createFaultFreeWorld, type FaultFreeWorldOptions, runUntilOrFail, setLinks } from './calm-world.ts'
 
-export interface How {
+export interface DirectedRequestOptions {
   readonly via?: EndpointId
   readonly timeoutMs?: number
   readonly options?: Readonly<Record<string, string>>
 }
 
-export class Scene {
+export class DirectedCluster {
   readonly world: World
-  readonly #answers = new Map<number, OperationResult>()
+  readonly #results = new Map<number, OperationResult>()
   readonly #operations = new Map<number, Operation>()
-  readonly #recorder = new Recorder()
+  readonly #recorder = new SimHistoryRecorder()
 
-  constructor(options: Omit<CalmWorldOptions, 'onResult'>) {
+  constructor(options: Omit<FaultFreeWorldOptions, 'onResult'>) {
     const onResult = (client: EndpointId, answer: OperationResult): void => {
-      this.#answers.set(answer.id, answer)
+      this.#results.set(answer.id, answer)
       const operation = this.#operations.get(answer.id)
       if (operation !== undefined) this.#recorder.ended(client, operation, answer, this.world.now())
     }
-    this.world = calmWorld({ ...options, onResult })
+    this.world = createFaultFreeWorld({ ...options, onResult })
   }
 
   get history(): readonly HistoryEvent[] {
     return this.#recorder.history
   }
 
-  /** Does not wait for the answer. */
-  begin(
+  /** Sends a request without waiting, and returns its operation id. */
+  send(
     client: EndpointId,
     f: string,
     key: string,
     value: Operation['value'] = null,
-    { via, timeoutMs = 20_000, options }: How = {},
+    { via, timeoutMs = 20_000, options }: DirectedRequestOptions = {},
   ): number {
-    const asked = { ...(via !== undefined && { via }), ...(options !== undefined && { options }) }
-    const operation = { id: this.#operations.size + 1, f, key, value, timeoutUs: timeoutMs * MS, ...asked }
+    const extras = { ...(via !== undefined && { via }), ...(options !== undefined && { options }) }
+    const operation = { id: this.#operations.size + 1, f, key, value, timeoutUs: timeoutMs * MS, ...extras }
     this.#operations.set(operation.id, operation)
     this.#recorder.invoked(client, operation, this.world.now())
     this.world.invoke(client, operation)
     return operation.id
   }
 
-  ask(client: EndpointId, f: string, key: string, value: Operation['value'] = null, how: How = {}): OperationResult {
-    const id = this.begin(client, f, key, value, how)
-    this.until(`${f} ${key} is answered`, () => this.answered(id))
-    return this.answer(id) as OperationResult
+  sendAndWait(
+    client: EndpointId,
+    f: string,
+    key: string,
+    value: Operation['value'] = null,
+    requestOptions: DirectedRequestOptions = {},
+  ): OperationResult {
+    const id = this.send(client, f, key, value, requestOptions)
+    this.until(`${f} ${key} is answered`, () => this.hasResult(id))
+    return this.resultOf(id) as OperationResult
   }
 
-  answer(id: number): OperationResult | null {
-    return this.#answers.get(id) ?? null
+  resultOf(id: number): OperationResult | null {
+    return this.#results.get(id) ?? null
   }
 
-  answered(id: number): boolean {
-    return this.#answers.has(id)
+  hasResult(id: number): boolean {
+    return this.#results.has(id)
   }
 
   until(what: string, holds: () => boolean): void {
-    until(this.world, what, holds)
+    runUntilOrFail(this.world, what, holds)
   }
 
-  pass(ms: number): void {
+  advance(ms: number): void {
     this.world.runUntil(this.world.now() + ms * MS)
   }
 
-  cut(some: readonly EndpointId[], others: readonly EndpointId[]): void {
-    setLinks(this.world, some, others, 'cut')
+  cut(group: readonly EndpointId[], others: readonly EndpointId[]): void {
+    setLinks(this.world, group, others, 'cut')
   }
 }

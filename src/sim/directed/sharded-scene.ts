@@ -1,80 +1,84 @@
-/** A store in shards on a calm network, and the verbs that lead it to a moment. */
+/** A sharded cluster on a fault-free network, with helpers for directed scenarios. */
 import type { EndpointId } from '../../machine/contract.ts'
-import { type Placement, placeOf } from '../../modes/sharded/placement.ts'
-import { readOptions } from '../../modes/sharded/settings.ts'
-import { groupOf, NO_MAP, type PlacedPart, partAt, type ShardMap } from '../../modes/sharded/shard-map.ts'
+import { keyPosition, type Placement } from '../../modes/sharded/placement.ts'
+import { parseShardOptions } from '../../modes/sharded/settings.ts'
+import { type AssignedShard, EMPTY_SHARD_MAP, groupOf, type ShardMap, shardAt } from '../../modes/sharded/shard-map.ts'
 import { sharded } from '../../modes/sharded/sharded.ts'
-import { readController } from '../../modes/sharded/view.ts'
-import type { Endpoint } from '../endpoint.ts'
+import { asShardControllerStatus } from '../../modes/sharded/view.ts'
+import type { SimEndpoint } from '../endpoint.ts'
 import { Violation } from '../monitor.ts'
-import { CALM, type NetworkProfile } from '../network.ts'
-import { GroupMonitors } from '../sharded-groups.ts'
-import { ShardedMonitor } from '../sharded-invariants.ts'
-import { Scene } from './scene.ts'
+import { FAULT_FREE_NETWORK, type NetworkProfile } from '../network.ts'
+import { GroupRaftInvariants } from '../sharded-groups.ts'
+import { ShardedInvariantChecker } from '../sharded-invariants.ts'
+import { DirectedCluster } from './scene.ts'
 
 const NODES: readonly EndpointId[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
 export const KEY = 'city'
 
-interface SceneOptions {
+interface ShardSceneOptions {
   readonly bug?: string
   readonly nodes?: readonly EndpointId[]
-  /** On top of the defaults. */
   readonly settings?: Readonly<Record<string, string>>
   readonly network?: NetworkProfile
-  /** Also check the rules of ownership and of the controllers. Without them a known-bad variant goes on until a client sees the harm. */
+  /**
+   * Whether to also check the ownership and controller invariants. Without them, a known-bad variant runs until a client sees the damage.
+   */
   readonly allInvariants?: boolean
 }
 
-/** Two groups unless said. */
-export class ShardScene extends Scene {
+/** The cluster has two groups by default. */
+export class ShardScene extends DirectedCluster {
   readonly #placement: Placement
 
-  constructor(seed: number, { bug = 'none', nodes = NODES, settings = {}, network = CALM, allInvariants = false }: SceneOptions = {}) {
-    const monitor = (ids: readonly EndpointId[]): GroupMonitors =>
-      allInvariants ? new ShardedMonitor(ids, settings) : new GroupMonitors(ids)
-    super({ mode: sharded, seed, bug, nodes, settings, network, monitor })
-    this.#placement = readOptions(settings).placement
+  constructor(
+    seed: number,
+    { bug = 'none', nodes = NODES, settings = {}, network = FAULT_FREE_NETWORK, allInvariants = false }: ShardSceneOptions = {},
+  ) {
+    const monitor = (ids: readonly EndpointId[]): GroupRaftInvariants =>
+      allInvariants ? new ShardedInvariantChecker(ids, settings) : new GroupRaftInvariants(ids)
+    super({ mode: sharded, seed, bug, nodes, settings, network, createChecker: monitor })
+    this.#placement = parseShardOptions(settings).placement
   }
 
-  get controller(): Endpoint {
+  get controller(): SimEndpoint {
     const [controller] = this.world.helpers
     if (controller === undefined) throw new Violation('scenario', 'there is no controller')
     return controller
   }
 
   get map(): ShardMap {
-    return readController(this.controller.inspect({ what: 'status' }))?.map ?? NO_MAP
+    return asShardControllerStatus(this.controller.inspect({ what: 'status' }))?.map ?? EMPTY_SHARD_MAP
   }
 
-  /** The part of a key, the group that has it, and another one. */
-  place(key = KEY): { readonly part: string; readonly group: string; readonly other: string } {
-    const part = this.#part(key)
+  /** Returns a key's shard, the group that owns it, and another group. */
+  locate(key = KEY): { readonly part: string; readonly group: string; readonly other: string } {
+    const part = this.#shardOf(key)
     if (part === null) throw new Violation('scenario', `${key} has no part`)
     return { part: part.id, group: part.group, other: part.group === 'g1' ? 'g2' : 'g1' }
   }
 
-  untilIn(group: string): void {
-    this.until(`${group} has the part`, () => this.#part(KEY)?.group === group)
+  untilOwnedBy(group: string): void {
+    this.until(`${group} has the part`, () => this.#shardOf(KEY)?.group === group)
   }
 
-  /** Null while the controller is dead, too. */
-  #part(key: string): PlacedPart | null {
-    return partAt(this.map, placeOf(key, this.#placement))
+  /** Also returns null while the controller is down. */
+  #shardOf(key: string): AssignedShard | null {
+    return shardAt(this.map, keyPosition(key, this.#placement))
   }
 
-  nodesOf(group: string): readonly Endpoint[] {
+  nodesOf(group: string): readonly SimEndpoint[] {
     return this.world.nodes.filter(({ id }) => groupOf(id, 3) === group)
   }
 
   isOpen(group: string, part: string): boolean {
     return this.nodesOf(group).some((node) => {
-      const known = node.inspect({ what: 'mode', about: 'parts', args: { key: part } }) as { readonly standing?: string } | null
-      return known?.standing === 'open'
+      const facts = node.inspect({ what: 'mode', about: 'parts', args: { key: part } }) as { readonly standing?: string } | null
+      return facts?.standing === 'open'
     })
   }
 
-  mustRead(rule: string, wanted: string): void {
-    const { value } = this.ask('c5', 'get', KEY)
-    if (value !== wanted) throw new Violation(rule, `get ${KEY} showed ${value}, not ${wanted}`)
+  mustRead(rule: string, expected: string): void {
+    const { value } = this.sendAndWait('c5', 'get', KEY)
+    if (value !== expected) throw new Violation(rule, `get ${KEY} showed ${value}, not ${expected}`)
   }
 }

@@ -1,5 +1,5 @@
-/** What goes wrong with tables where a rule of their clients is left out. The check that people use must see it. */
-import { checkerOf } from '../../check/own-store.ts'
+/** Directed scenarios in which the `tables` checker must catch the known-bad variants of the table client. */
+import { modeStoreChecker } from '../../check/own-store.ts'
 import { tables } from '../../modes/sharded/tables/judge.ts'
 import { Violation } from '../monitor.ts'
 import { ShardScene } from './sharded-scene.ts'
@@ -7,20 +7,20 @@ import { ShardScene } from './sharded-scene.ts'
 const TABLE = 'users'
 const LIMITS = { timeMs: 60_000, configurations: 100_000 }
 
-/** Two groups, and the table users. */
+/** A cluster of two groups with the table `users`. */
 class TableScene extends ShardScene {
-  constructor(seed: number, bug: string, cut: string) {
-    super(seed, { bug, settings: { 'cut-users': cut } })
+  constructor(seed: number, bug: string, fragmentation: string) {
+    super(seed, { bug, settings: { 'cut-users': fragmentation } })
   }
 
   write(f: 'insert' | 'update', value: string): void {
-    const { outcome, why } = this.ask('c1', f, TABLE, value)
+    const { outcome, why } = this.sendAndWait('c1', f, TABLE, value)
     if (outcome !== 'ok') throw new Violation('scenario', `${f} ${value}: ${why}`)
   }
 
   mustBeAsWritten(): void {
-    this.ask('c5', 'table', TABLE)
-    const { verdict, why } = checkerOf(tables).check(this.history, LIMITS)
+    this.sendAndWait('c5', 'table', TABLE)
+    const { verdict, why } = modeStoreChecker(tables).check(this.history, LIMITS)
     if (verdict === 'invalid') throw new Violation('tables', why)
     if (verdict === 'unknown') throw new Violation('scenario', why)
   }
@@ -40,14 +40,14 @@ export function rowMoves(bug: string, seed: number): void {
   scene.mustBeAsWritten()
 }
 
-/** While one of two groups is dead, somebody asks for all rows. */
+/** A client selects all rows while one of the two groups is down. */
 export function groupIsSilent(bug: string, seed: number): void {
   const scene = new TableScene(seed, bug, 'account')
   scene.write('insert', '101 Rubi Boim "Tel Aviv" Israel Normal null')
   scene.write('insert', '102 Tova Milo "Tel Aviv" Israel Premium null')
   const dead = scene.nodesOf('g2')
   for (const node of dead) scene.world.crash(node, false)
-  scene.ask('c2', 'select', TABLE, 'show=user_id', { timeoutMs: 1_000 })
+  scene.sendAndWait('c2', 'select', TABLE, 'show=user_id', { timeoutMs: 1_000 })
   for (const node of dead) scene.world.restart(node)
   scene.mustBeAsWritten()
 }

@@ -1,21 +1,21 @@
-/** A transcript that was written for an earlier version still tells the truth. */
+/** Compares expected and actual transcript rows, accepting the wording of earlier versions. */
 
 const COMMITTED_LATE = /^\w+ committed "/
 
-export function tellsTheSame(expected: readonly string[], actual: readonly string[]): boolean {
-  // Earlier versions had no row for that.
+export function rowsMatch(expected: readonly string[], actual: readonly string[]): boolean {
+  // Transcripts of earlier versions have no `committed` rows.
   const rows = expected.some((row) => COMMITTED_LATE.test(row)) ? actual : actual.filter((row) => !COMMITTED_LATE.test(row))
-  return rows.length === expected.length && expected.every((row, at) => isSameRow(inPresentWords(row), rows[at] ?? ''))
+  return rows.length === expected.length && expected.every((row, at) => isSameRow(upgradeWording(row), rows[at] ?? ''))
 }
 
-/** Earlier versions counted deleted entries, and named no write. */
+/** Earlier versions gave the number of deleted entries instead of naming the writes. */
 function isSameRow(expected: string, actual: string): boolean {
   const counted = /^(\w+ deleted )\d+ entr/.exec(expected)
   return expected === actual || (counted !== null && actual.startsWith(`${counted[1]}"`))
 }
 
-/** What transcripts of earlier versions call the same. */
-function inPresentWords(row: string): string {
+/** Translates a row of an earlier version to the current wording. */
+function upgradeWording(row: string): string {
   return row
     .replace(/: no majority answers$/, ': it cannot reach a majority')
     .replace(/ campaigns in term (\d+)$/, ' asked for votes in term $1')

@@ -1,5 +1,6 @@
 /**
- * A transcript is a text file: comments, commands, and behind a line of dashes what happened then. People read it as a lesson, tests run it.
+ * Parses and writes transcripts: text files with comments, commands and, after a line of dashes, the expected output. They serve as both
+ * lessons and tests.
  *
  *     # Two of three disks have it: that is a majority.
  *     put city Oslo
@@ -8,22 +9,22 @@
  */
 
 export interface Stanza {
-  /** Comments and blank lines before the first command, as they stand. */
+  /** The comments and blank lines before the first command, verbatim. */
   readonly before: readonly string[]
   readonly commands: readonly { readonly text: string; readonly line: number }[]
-  /** What the file says that happens. */
+  /** The expected output rows. */
   readonly expected: readonly string[]
 }
 
 const DASHES = '----'
 
-/** Every line of the text is in one of the stanzas, so that `write` gives it back. */
+/** Assigns every line to a stanza, so that `writeTranscript` reproduces the text. */
 export function readTranscript(text: string): readonly Stanza[] {
   const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/)
   const stanzas: Stanza[] = []
   for (let at = 0; at < lines.length; ) {
     const before: string[] = []
-    while (at < lines.length && isRemark(lines[at] ?? '')) before.push(lines[at++] ?? '')
+    while (at < lines.length && isCommentOrBlank(lines[at] ?? '')) before.push(lines[at++] ?? '')
     const commands: { text: string; line: number }[] = []
     for (; at < lines.length && lines[at]?.trim() !== DASHES && lines[at]?.trim() !== ''; at++)
       commands.push({ text: lines[at]?.trim() ?? '', line: at + 1 })
@@ -45,6 +46,6 @@ export function writeTranscript(stanzas: readonly Stanza[]): string {
   return `${lines.join('\n').trimEnd()}\n`
 }
 
-function isRemark(line: string): boolean {
+function isCommentOrBlank(line: string): boolean {
   return line.trim() === '' || line.startsWith('#')
 }

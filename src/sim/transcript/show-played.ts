@@ -1,18 +1,18 @@
-/** `splitbrain sim --transcript FILE`: the file as it reads when it tells what happens. */
+/** `splitbrain sim --transcript FILE`: prints the transcript with its actual output. */
 import { readFileSync } from 'node:fs'
-import { EnvironmentFailure, reasonOf } from '../../host/failure.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../host/failure.ts'
 import { playTranscript } from './play.ts'
-import { TranscriptProblem } from './stage.ts'
+import { TranscriptError } from './stage.ts'
 
 const USAGE = 2
 
-/** 0: all is as the file says; 1: something else happens; 2: it is no transcript. */
-export function showPlayed(file: string, print: (line: string) => void): number {
+/** Returns the exit code: 0 if the output matches, 1 if it differs, 2 if the file is not a valid transcript. */
+export function runTranscriptCommand(file: string, print: (line: string) => void): number {
   let text: string
   try {
     text = readFileSync(file, 'utf8')
   } catch (cause) {
-    throw new EnvironmentFailure(`cannot read ${file}: ${reasonOf(cause)}`, cause)
+    throw new EnvironmentFailure(`cannot read ${file}: ${systemReasonOf(cause)}`, cause)
   }
   try {
     const played = playTranscript(text)
@@ -21,11 +21,11 @@ export function showPlayed(file: string, print: (line: string) => void): number 
     if (difference === null) return 0
     const first = difference.actual.findIndex((row, at) => row !== difference.expected[at])
     const at = first === -1 ? difference.actual.length : first
-    const [says, happens] = [difference.expected[at] ?? 'nothing more', difference.actual[at] ?? 'nothing more']
-    print(`\n${file}:${difference.line} says something else than what happens: "${says}" there, "${happens}" here`)
+    const [expected, actual] = [difference.expected[at] ?? 'nothing more', difference.actual[at] ?? 'nothing more']
+    print(`\n${file}:${difference.line} says something else than what happens: "${expected}" there, "${actual}" here`)
     return 1
   } catch (error) {
-    if (!(error instanceof TranscriptProblem)) throw error
+    if (!(error instanceof TranscriptError)) throw error
     print(`${file}: ${error.message}`)
     return USAGE
   }

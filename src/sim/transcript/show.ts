@@ -1,20 +1,20 @@
-/** What a transcript shows of nodes, messages and logs: plain rows without times, so that they stay the same while the protocol does. */
+/** Formats nodes, messages and logs for transcripts. Rows have no timestamps, so they change only when the protocol does. */
 import type { EndpointId } from '../../machine/contract.ts'
-import type { Monitor, NodeStep } from '../monitor.ts'
+import type { InvariantChecker, NodeStep } from '../monitor.ts'
 
-/** `n1 > n2  append term=1 prevIndex=0 prevTerm=0 commit=0 entries=1`: lists and bytes by their length. */
-export function messageRow(from: EndpointId, to: EndpointId, message: unknown): string {
+/** Formats a message, with lists and byte arrays as their length: `n1 > n2 append term=1 prevIndex=0 prevTerm=0 commit=0 entries=1`. */
+export function formatMessageRow(from: EndpointId, to: EndpointId, message: unknown): string {
   const { type, ...fields } = message as Readonly<Record<string, unknown>>
-  const shown = Object.entries(fields).map(([name, value]) => `${name}=${sized(value)}`)
+  const shown = Object.entries(fields).map(([name, value]) => `${name}=${formatField(value)}`)
   return `${from} > ${to}  ${String(type)} ${shown.join(' ')}`.trimEnd()
 }
 
-function sized(value: unknown): string {
+function formatField(value: unknown): string {
   if (Array.isArray(value) || value instanceof Uint8Array) return String(value.length)
   if (typeof value !== 'object' || value === null) return String(value)
-  // What a message is about, in numbers: hashes and lists of names say nothing to a reader.
-  const numbers = Object.entries(value).filter(([, one]) => typeof one === 'number')
-  return `(${numbers.map(([name, one]) => `${name}=${one}`).join(' ')})`
+  // Show only the numeric fields of a nested object; hashes and name lists would not help a reader.
+  const numbers = Object.entries(value).filter(([, field]) => typeof field === 'number')
+  return `(${numbers.map(([name, field]) => `${name}=${field}`).join(' ')})`
 }
 
 interface LogEntry {
@@ -26,68 +26,71 @@ interface LogEntry {
   readonly committed: boolean
 }
 
-/** `n1  1.1 noop · 2.1 put x=1 | 3.1 put x=2`: index and term; what is behind the bar is not committed, as far as this node knows. */
-export function logRow(node: EndpointId, answer: unknown): string {
+/**
+ * Formats a log as `n1 1.1 noop · 2.1 put x=1 | 3.1 put x=2`, each entry with index and term. The node does not know the entries after the
+ * bar to be committed.
+ */
+export function formatLogRow(node: EndpointId, answer: unknown): string {
   const { entries } = answer as { readonly entries: readonly LogEntry[] }
-  const words = (some: readonly LogEntry[]): string =>
-    some
+  const formatEntries = (subset: readonly LogEntry[]): string =>
+    subset
       .map(
         ({ index, term, kind, key, value }) =>
           `${index}.${term} ${kind}${key === null ? '' : ` ${key}${value === null ? '' : `=${value}`}`}`,
       )
       .join(' · ')
-  const open = entries.filter(({ committed }) => !committed)
-  return `${node}  ${words(entries.filter(({ committed }) => committed))}${open.length === 0 ? '' : ` | ${words(open)}`}`
+  const uncommitted = entries.filter(({ committed }) => !committed)
+  return `${node}  ${formatEntries(entries.filter(({ committed }) => committed))}${uncommitted.length === 0 ? '' : ` | ${formatEntries(uncommitted)}`}`
 }
 
-/** The mode's own monitor goes on to watch; only the rows of every step are left out. */
-export class QuietMonitor implements Monitor {
-  readonly watchesStatus: boolean
-  readonly #inner: Monitor
+/** Wraps a mode's invariant checker, and suppresses the status rows that it would write after each step. */
+export class QuietChecker implements InvariantChecker {
+  readonly needsStatus: boolean
+  readonly #inner: InvariantChecker
 
-  constructor(inner: Monitor) {
+  constructor(inner: InvariantChecker) {
     this.#inner = inner
-    this.watchesStatus = inner.watchesStatus
+    this.needsStatus = inner.needsStatus
   }
 
-  attach(look: Parameters<NonNullable<Monitor['attach']>>[0]): void {
-    this.#inner.attach?.(look)
+  attach(inspect: Parameters<NonNullable<InvariantChecker['attach']>>[0]): void {
+    this.#inner.attach?.(inspect)
   }
 
-  stepped(step: NodeStep): void {
-    this.#inner.stepped(step)
+  onStep(step: NodeStep): void {
+    this.#inner.onStep(step)
   }
 
-  leaving(from: EndpointId, to: EndpointId, message: unknown): void {
-    this.#inner.leaving(from, to, message)
+  onSend(from: EndpointId, to: EndpointId, message: unknown): void {
+    this.#inner.onSend(from, to, message)
   }
 
-  durable(...all: Parameters<Monitor['durable']>): void {
-    this.#inner.durable(...all)
+  onDurable(...all: Parameters<InvariantChecker['onDurable']>): void {
+    this.#inner.onDurable(...all)
   }
 
-  crashed(node: EndpointId): void {
-    this.#inner.crashed(node)
+  onCrash(node: EndpointId): void {
+    this.#inner.onCrash(node)
   }
 
-  wiped(node: EndpointId): void {
-    this.#inner.wiped?.(node)
+  onWipe(node: EndpointId): void {
+    this.#inner.onWipe?.(node)
   }
 
-  /** Nothing that changes: the rows come when they are asked for. */
-  row(): string {
+  /** Returns a constant, so that no step produces a row. Transcripts request rows through `statusRow`. */
+  formatStatus(): string {
     return ''
   }
 
   statusRow(node: EndpointId, status: unknown): string {
-    return this.#inner.row(node, status).replace(/ +/g, ' ').trim()
+    return this.#inner.formatStatus(node, status).replace(/ +/g, ' ').trim()
   }
 
-  unsettled(nodes: Parameters<Monitor['unsettled']>[0]): string | null {
-    return this.#inner.unsettled(nodes)
+  unsettledReason(nodes: Parameters<InvariantChecker['unsettledReason']>[0]): string | null {
+    return this.#inner.unsettledReason(nodes)
   }
 
-  get marks(): Monitor['marks'] {
-    return this.#inner.marks
+  get counters(): InvariantChecker['counters'] {
+    return this.#inner.counters
   }
 }

@@ -1,11 +1,11 @@
-/** Markdown prose as rows wrapped to a width: paragraphs, lists, tables, quotes, code, emphasis. Anything else reads as it was written. */
+/** Renders Markdown as wrapped terminal rows: paragraphs, lists, tables, quotes, code and emphasis. Other syntax is shown verbatim. */
 import { cutToWidth, printable, textWidth } from '../../lab/execute/text-width.ts'
-import { type Block, readBlocks } from '../../markdown/blocks.ts'
+import { type MarkdownBlock, readBlocks } from '../../markdown/blocks.ts'
 import { splitLines } from '../../markdown/lines.ts'
-import { fitRow, type Row, rowWidth, type Span, type Style, span, type Tone } from '../style.ts'
+import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style.ts'
 
-/** A line that stands for itself, or lines that were broken only to be short. */
-type Piece =
+/** A Markdown block with all nesting flattened. */
+type FlatBlock =
   | { readonly kind: 'paragraph'; readonly text: string }
   | { readonly kind: 'item'; readonly indent: number; readonly sign: string; readonly text: string }
   | { readonly kind: 'quote'; readonly text: string }
@@ -13,71 +13,70 @@ type Piece =
   | { readonly kind: 'table'; readonly rows: readonly (readonly string[])[] }
   | { readonly kind: 'rule' }
 
-/** Rows of at most `columns` cells; an empty row between pieces, but for items of one list. */
-export function markdownRows(text: string, columns: number, style: Style): readonly Row[] {
-  const pieces = piecesOf(text)
+/** Returns rows of at most `columns` cells, with a blank row between blocks but not between list items. */
+export function markdownRows(text: string, columns: number, style: Style): readonly StyledRow[] {
+  const pieces = parseFlatBlocks(text)
   return pieces.flatMap((piece, at) => {
     const before = pieces[at - 1]
-    const apart = before !== undefined && !(before.kind === 'item' && piece.kind === 'item')
-    return [...(apart ? [[]] : []), ...pieceRows(piece, columns, style)]
+    const needsGap = before !== undefined && !(before.kind === 'item' && piece.kind === 'item')
+    return [...(needsGap ? [[]] : []), ...flatBlockRows(piece, columns, style)]
   })
 }
 
-/** One paragraph, its spans told apart; `tone` is that of the plain words. */
-export function inlineRows(text: string, columns: number, style: Style, tone: Tone = 'plain'): readonly Row[] {
+/** Renders one paragraph with inline markup. `tone` applies to unmarked text. */
+export function inlineRows(text: string, columns: number, style: Style, tone: Tone = 'plain'): readonly StyledRow[] {
   return wrapSpans(inlineSpans(printable(text), style, tone), columns)
 }
 
-function piecesOf(text: string): readonly Piece[] {
-  return readBlocks(splitLines(text)).flatMap((block) => blockPieces(block, 0))
+function parseFlatBlocks(text: string): readonly FlatBlock[] {
+  return readBlocks(splitLines(text)).flatMap((block) => flattenBlock(block, 0))
 }
 
-/** `indent`: of the signs of a list that stands inside another one. */
-function blockPieces(block: Block, indent: number): readonly Piece[] {
+/** `indent` is the indentation of nested list markers. */
+function flattenBlock(block: MarkdownBlock, indent: number): readonly FlatBlock[] {
   switch (block.kind) {
     case 'heading':
       return [{ kind: 'paragraph', text: `**${block.text}**` }]
     case 'paragraph':
-      return [{ kind: 'paragraph', text: oneLine(block.text) }]
+      return [{ kind: 'paragraph', text: unwrapLines(block.text) }]
     case 'fence':
     case 'code':
       return [{ kind: 'code', lines: block.body }]
     case 'quote':
       return block.blocks
-        .flatMap((inner) => blockPieces(inner, indent))
+        .flatMap((inner) => flattenBlock(inner, indent))
         .map((piece) => (piece.kind === 'paragraph' ? { ...piece, kind: 'quote' } : piece))
     case 'list':
-      return block.items.flatMap(({ sign, blocks }) => itemPieces(sign, blocks, indent))
+      return block.items.flatMap(({ marker: sign, blocks }) => flattenListItem(sign, blocks, indent))
     case 'table':
       return [{ kind: 'table', rows: block.rows }]
     case 'rule':
       return [{ kind: 'rule' }]
-    // A comment is for those who write the lesson.
+    // HTML comments are notes for lesson authors.
     case 'html':
       return []
   }
 }
 
-function itemPieces(sign: string, blocks: readonly Block[], indent: number): readonly Piece[] {
+function flattenListItem(sign: string, blocks: readonly MarkdownBlock[], indent: number): readonly FlatBlock[] {
   const [first, ...others] = blocks
-  const text = first?.kind === 'paragraph' ? oneLine(first.text) : ''
+  const text = first?.kind === 'paragraph' ? unwrapLines(first.text) : ''
   const rest = first?.kind === 'paragraph' || first === undefined ? others : blocks
-  return [{ kind: 'item', indent, sign, text }, ...rest.flatMap((inner) => blockPieces(inner, indent + 2))]
+  return [{ kind: 'item', indent, sign, text }, ...rest.flatMap((inner) => flattenBlock(inner, indent + 2))]
 }
 
-/** Lines that were broken only to be short. */
-function oneLine(text: string): string {
+function unwrapLines(text: string): string {
   return text.replace(/\s*\n\s*/g, ' ')
 }
 
-function pieceRows(piece: Piece, columns: number, style: Style): readonly Row[] {
+function flatBlockRows(piece: FlatBlock, columns: number, style: Style): readonly StyledRow[] {
   switch (piece.kind) {
     case 'paragraph':
       return inlineRows(piece.text, columns, style)
     case 'item': {
       const sign = /\d/.test(piece.sign) ? piece.sign : style.ascii ? '-' : '•'
       const head = `${' '.repeat(Math.min(piece.indent, 8))}${sign} `
-      return hang(head, inlineRows(piece.text, columns - textWidth(head), style))
+      return hangingIndent(head, inlineRows(piece.text, columns - textWidth(head), style))
     }
     case 'quote':
       return inlineRows(piece.text, columns - 2, style, 'dim').map((row) => [span(style.ascii ? '| ' : '│ ', 'dim'), ...row])
@@ -90,24 +89,26 @@ function pieceRows(piece: Piece, columns: number, style: Style): readonly Row[] 
   }
 }
 
-/** `head` before the first row, blanks of its width before the others. */
-export function hang(head: string, rows: readonly Row[], tone: Tone = 'plain'): readonly Row[] {
+/** Prefixes the first row with `head`, and indents the other rows by its width. */
+export function hangingIndent(head: string, rows: readonly StyledRow[], tone: Tone = 'plain'): readonly StyledRow[] {
   return rows.map((row, at) => [at === 0 ? span(head, tone) : span(' '.repeat(textWidth(head))), ...row])
 }
 
-/** Columns as wide as their widest cell; those of a table that is too wide lose in proportion. */
-function tableRows(rows: readonly (readonly string[])[], columns: number, style: Style): readonly Row[] {
+/** Each column is as wide as its widest cell. If the table is too wide, all columns shrink proportionally. */
+function tableRows(rows: readonly (readonly string[])[], columns: number, style: Style): readonly StyledRow[] {
   const count = Math.max(0, ...rows.map((row) => row.length))
   const spans = rows.map((row) => Array.from({ length: count }, (_, i) => inlineSpans(printable(row[i] ?? ''), style, 'plain')))
-  const wanted = Array.from({ length: count }, (_, i) => Math.max(1, ...spans.map((row) => rowWidth(row[i] ?? []))))
-  const room = Math.max(count, columns - 2 * (count - 1))
-  const sum = wanted.reduce((all, width) => all + width, 0)
-  const widths = sum <= room ? wanted : wanted.map((width) => Math.max(1, Math.floor((width * room) / sum)))
+  const naturalWidths = Array.from({ length: count }, (_, i) => Math.max(1, ...spans.map((row) => rowWidth(row[i] ?? []))))
+  const available = Math.max(count, columns - 2 * (count - 1))
+  const sum = naturalWidths.reduce((all, width) => all + width, 0)
+  const widths = sum <= available ? naturalWidths : naturalWidths.map((width) => Math.max(1, Math.floor((width * available) / sum)))
   return spans.flatMap((row, at) => {
-    const cells = row.map((cell, i) => wrapSpans(at === 0 ? cell.map((one) => ({ ...one, tone: 'bold' as const })) : cell, widths[i] ?? 1))
+    const cells = row.map((cell, i) =>
+      wrapSpans(at === 0 ? cell.map((fragment) => ({ ...fragment, tone: 'bold' as const })) : cell, widths[i] ?? 1),
+    )
     const height = Math.max(1, ...cells.map((cell) => cell.length))
     return Array.from({ length: height }, (_, line) =>
-      joined(
+      joinTableCells(
         cells.map((cell) => cell[line] ?? []),
         widths,
       ),
@@ -115,7 +116,7 @@ function tableRows(rows: readonly (readonly string[])[], columns: number, style:
   })
 }
 
-function joined(cells: readonly Row[], widths: readonly number[]): Row {
+function joinTableCells(cells: readonly StyledRow[], widths: readonly number[]): StyledRow {
   return cells.flatMap((cell, i) => {
     const pad = i === cells.length - 1 ? 0 : (widths[i] ?? 0) - rowWidth(cell) + 2
     return pad > 0 ? [...cell, span(' '.repeat(pad))] : cell
@@ -125,7 +126,7 @@ function joined(cells: readonly Row[], widths: readonly number[]): Row {
 const INLINE =
   /(`+)(?<code>.+?)\1(?!`)|\*\*(?<strong>\S(?:.*?\S)?)\*\*|(?<![\w*])\*(?<em>[^\s*](?:[^*]*[^\s*])?)\*(?!\w)|(?<![\w_])_(?<under>[^\s_](?:[^_]*[^\s_])?)_(?!\w)|\[(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/u
 
-/** Without colour the signs of code and emphasis stay, so that nothing is told by tone alone. */
+/** Parses inline markup. Without colour the backticks and asterisks are kept, so that no information is lost. */
 function inlineSpans(text: string, style: Style, tone: Tone): readonly Span[] {
   const spans: Span[] = []
   let rest = text
@@ -141,13 +142,13 @@ function inlineSpans(text: string, style: Style, tone: Tone): readonly Span[] {
   return rest === '' ? spans : [...spans, span(rest, tone)]
 }
 
-/** Broken at blanks; a word that is longer than a row is broken where the row ends. */
-export function wrapSpans(spans: readonly Span[], columns: number): readonly Row[] {
+/** Word-wraps styled spans. A word longer than a row is split. */
+export function wrapSpans(spans: readonly Span[], columns: number): readonly StyledRow[] {
   const width = Math.max(1, columns)
   const rows: Span[][] = [[]]
   let used = 0
   let blank: Tone | null = null
-  for (const word of wordsOf(spans)) {
+  for (const word of splitWords(spans)) {
     if (word === 'blank') {
       blank = 'plain'
       continue
@@ -157,16 +158,16 @@ export function wrapSpans(spans: readonly Span[], columns: number): readonly Row
       rows.push([])
       used = 0
     } else if (used > 0 && blank !== null) {
-      add(rows, span(' ', rows.at(-1)?.at(-1)?.tone === word[0]?.tone ? (word[0]?.tone ?? 'plain') : 'plain'))
+      appendSpan(rows, span(' ', rows.at(-1)?.at(-1)?.tone === word[0]?.tone ? (word[0]?.tone ?? 'plain') : 'plain'))
       used += 1
     }
     blank = null
-    for (const one of word) used = addCut(rows, one, used, width)
+    for (const fragment of word) used = appendSplitting(rows, fragment, used, width)
   }
   return rows
 }
 
-function addCut(rows: Span[][], { text, tone }: Span, from: number, width: number): number {
+function appendSplitting(rows: Span[][], { text, tone }: Span, from: number, width: number): number {
   let used = from
   let rest = text
   while (rest !== '') {
@@ -174,31 +175,31 @@ function addCut(rows: Span[][], { text, tone }: Span, from: number, width: numbe
       rows.push([])
       used = 0
     }
-    // A wide sign that does not fit in a row of one cell stands there all the same.
+    // Emit a double-width character even if the row is one cell wide, or the loop would never end.
     const head = cutToWidth(rest, width - used) || (used === 0 ? ([...rest][0] ?? rest) : '')
     if (head === '') {
       rows.push([])
       used = 0
       continue
     }
-    add(rows, span(head, tone))
+    appendSpan(rows, span(head, tone))
     used += textWidth(head)
     rest = rest.slice(head.length)
   }
   return used
 }
 
-/** Neighbours of one tone are one span. */
-function add(rows: Span[][], one: Span): void {
+/** Appends a span to the last row, merging it with the previous span if the tone is the same. */
+function appendSpan(rows: Span[][], fragment: Span): void {
   const row = rows.at(-1)
   const last = row?.at(-1)
   if (row === undefined) return
-  if (last?.tone === one.tone) row[row.length - 1] = span(last.text + one.text, one.tone)
-  else row.push(one)
+  if (last?.tone === fragment.tone) row[row.length - 1] = span(last.text + fragment.text, fragment.tone)
+  else row.push(fragment)
 }
 
-/** A word may be of several spans: `**b**old`. */
-function wordsOf(spans: readonly Span[]): readonly (readonly Span[] | 'blank')[] {
+/** Splits spans into words. A word may consist of several spans, as in `**b**old`. */
+function splitWords(spans: readonly Span[]): readonly (readonly Span[] | 'blank')[] {
   const words: (Span[] | 'blank')[] = []
   for (const { text, tone } of spans) {
     for (const [part] of text.matchAll(/\s+|\S+/g)) {

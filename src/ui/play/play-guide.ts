@@ -1,90 +1,89 @@
-/** The lesson beside the lab: a window on its rows that follows what happens, and the few keys that mean something on an empty prompt. */
+/** The lesson pane: a viewport that scrolls with the lesson's progress, and the lesson's key bindings on an empty prompt. */
 
 import { VIEW_KEYS } from '../../lab/language/view-names.ts'
-import { commandOnFrom, countsOf } from '../../lab/play/lesson.ts'
+import { progressCounts, resumeCommand } from '../../lab/play/lesson.ts'
 import { playLine } from '../../lab/play/lessons.ts'
-import type { Player } from '../../lab/play/player.ts'
-import { orderOf } from '../../lab/play/questions.ts'
-import type { Phase, PlayState } from '../../lab/play/types.ts'
-import { viewNow } from '../../lab/play/view-now.ts'
-import { toType } from '../../to-type.ts'
+import type { LessonPlayer } from '../../lab/play/player.ts'
+import { choiceOrder } from '../../lab/play/questions.ts'
+import type { PlayPhase, PlayState } from '../../lab/play/types.ts'
+import { requestedView } from '../../lab/play/view-now.ts'
+import { commandHint } from '../../to-type.ts'
 import type { Key } from '../keys.ts'
 import type { Area, Guide } from '../screen/types.ts'
-import { fitRow, type Row, type Style, span } from '../style.ts'
-import { type LessonRows, lessonRows, placeOf } from './lesson-rows.ts'
-import { beginsWithTask, choicesOf, doneLines, panelRows } from './panel-rows.ts'
-import { playSign } from './play-signs.ts'
+import { fitRow, type Style, type StyledRow, span } from '../style.ts'
+import { currentPartIndex, type LessonRows, lessonRows } from './lesson-rows.ts'
+import { beginsWithTask, formatChoiceKeys, lessonPanelRows, lessonSummaryLines } from './panel-rows.ts'
+import { lessonGlyph } from './play-signs.ts'
 
-/** What the guide needs of the player; tests bring their own. */
-export type Played = Pick<Player, 'state' | 'listen' | 'goOn' | 'say' | 'typed'>
+/** The part of `Player` that the guide uses. Tests supply a fake. */
+export type PlayerPort = Pick<LessonPlayer, 'state' | 'subscribe' | 'advance' | 'handleInput' | 'interceptLine'>
 
-/** Rows kept in sight when a page is turned. */
-const OVERLAP = 1
-/** Of the window a block that ran keeps so much when the next part comes up: how it ended is what it was for. */
-const LOOK_BACK = 1 / 3
-/** Rows in sight above the command that runs, where a block is taller than the window. */
-const BEFORE = 3
-/** From so many rows on there is room for ornament. */
-const ROOMY = 16
+/** Rows of the previous page that stay visible after paging down. */
+const PAGE_OVERLAP_ROWS = 1
+/** Fraction of the viewport that keeps showing the result of the previous block when the next part appears. */
+const PREVIOUS_BLOCK_FRACTION = 1 / 3
+/** Rows shown above the running command if its block is taller than the viewport. */
+const CONTEXT_ROWS = 3
+/** Minimum viewport height for decorative rows. */
+const ROOMY_ROWS = 16
 
-interface Drawn {
+interface RenderedLesson {
   readonly state: PlayState
   readonly columns: number
   readonly roomy: boolean
   readonly style: Style
   readonly open: boolean
   readonly lesson: LessonRows
-  readonly rows: readonly Row[]
+  readonly rows: readonly StyledRow[]
 }
 
-export class PlayGuide implements Guide {
-  readonly #player: Played
+export class LessonGuide implements Guide {
+  readonly #player: PlayerPort
   readonly #flags: string
-  #drawn: Drawn | null = null
-  /** Checks are shown line by line. */
-  #open = false
-  #last: { readonly area: Area; readonly style: Style } | null = null
-  /** The first row in sight, and how many are. */
+  #rendered: RenderedLesson | null = null
+  #checksExpanded = false
+  #lastViewport: { readonly area: Area; readonly style: Style } | null = null
+  /** Index of the first visible row. */
   #top = 0
   #height = 1
-  /** Of how many rows, of how many cells. */
-  #length = 0
+  /** Size of the content at the last render. */
+  #rowCount = 0
   #columns = 0
-  /** Of which state the window was last placed. */
-  #placed = ''
+  /** Identifies the lesson state for which the viewport was last positioned. */
+  #scrollKey = ''
   readonly #listeners = new Set<() => void>()
 
-  /** `flags`: what a command line needs to keep its runs where these are kept. */
-  constructor(player: Played, flags = '') {
+  /** `flags` is appended to suggested command lines, so that they store their runs in the same folder. */
+  constructor(player: PlayerPort, flags = '') {
     this.#player = player
     this.#flags = flags
   }
 
   listen(changed: () => void): () => void {
     this.#listeners.add(changed)
-    const unlisten = this.#player.listen(changed)
+    const unlisten = this.#player.subscribe(changed)
     return () => {
       this.#listeners.delete(changed)
       unlisten()
     }
   }
 
-  rows(area: Area, style: Style): readonly Row[] {
-    this.#last = { area, style }
-    const { rows, lesson } = this.#draw(area, style)
+  rows(area: Area, style: Style): readonly StyledRow[] {
+    this.#lastViewport = { area, style }
+    const { rows, lesson } = this.#render(area, style)
     this.#resize(area, rows.length)
-    this.#place(rows.length, lesson)
-    this.#length = rows.length
+    this.#autoScroll(rows.length, lesson)
+    this.#rowCount = rows.length
     const shown = rows.slice(this.#top, this.#top + this.#height)
     const below = rows.length - this.#top - this.#height
     if (below <= 0 || shown.length < 2) return shown
-    // While a step runs its command is in sight, whatever is pressed.
-    const how = this.#player.state.phase.kind === 'running' ? '' : ': Enter'
-    const more = fitRow([span(`${playSign('more', style)} ${below + 1} more rows${how}`, 'accent')], area.columns)
+    // Enter does not scroll while a step runs: the viewport follows the running command.
+    const keyHint = this.#player.state.phase.kind === 'running' ? '' : ': Enter'
+    const more = fitRow([span(`${lessonGlyph('more', style)} ${below + 1} more rows${keyHint}`, 'accent')], area.columns)
     return [...shown.slice(0, -1), more]
   }
 
-  /** The command that the lesson waits for, once it was asked for; at the end, the lesson behind this one. */
+  /** The prompt's suggestion: the revealed command of a student task, or the next lesson once this one is done. */
   get ghost(): string | null {
     const { phase, blocks } = this.#player.state
     if (phase.kind === 'turn' && phase.shown) return blocks.get(phase.at)?.steps.find(({ line }) => line === phase.line)?.command ?? null
@@ -92,7 +91,7 @@ export class PlayGuide implements Guide {
   }
 
   get view(): string | null {
-    const name = viewNow(this.#player.state)
+    const name = requestedView(this.#player.state)
     return name === null ? null : VIEW_KEYS[name]
   }
 
@@ -101,14 +100,14 @@ export class PlayGuide implements Guide {
   }
 
   get keys(): string {
-    this.#catchUp()
+    this.#renderIfStale()
     const { phase, notice } = this.#player.state
     const back = this.#top > 0 ? ' · alt-up back' : ''
     if (!this.#atEnd && phase.kind !== 'running') return `Enter reads on${back}`
     switch (phase.kind) {
       case 'asking':
-        if (phase.again !== undefined) return `${choicesOf(this.#player.state, phase.at)}: your answer · Enter leaves it open${back}`
-        return `${choicesOf(this.#player.state, phase.at)}: ${notice === null ? 'your guess' : 'a guess is enough'}${back}`
+        if (phase.again !== undefined) return `${formatChoiceKeys(this.#player.state, phase.at)}: your answer · Enter leaves it open${back}`
+        return `${formatChoiceKeys(this.#player.state, phase.at)}: ${notice === null ? 'your guess' : 'a guess is enough'}${back}`
       case 'ready':
         if (beginsWithTask(this.#player.state, phase.at)) return `type the command · Enter shows it${back}`
         return `Enter ${phase.at < this.#player.state.lesson.parts.length ? 'runs the step' : 'checks the run'}${back}`
@@ -130,18 +129,18 @@ export class PlayGuide implements Guide {
   }
 
   key(key: Key): boolean {
-    this.#catchUp()
-    if (key.type === 'key') return this.#named(key.name)
+    this.#renderIfStale()
+    if (key.type === 'key') return this.#handleNamedKey(key.name)
     const { phase } = this.#player.state
     return key.type === 'text' && phase.kind === 'asking' && this.#choose(key.text, phase.at)
   }
 
   line(text: string): boolean {
     const { phase } = this.#player.state
-    if (phase.kind === 'turn' || phase.kind === 'ready') return this.#player.typed(text)
-    if (phase.kind === 'changed' && text === 'g') this.#player.say({ type: 'as-it-is' })
-    else if (phase.kind === 'failed' && text === 'r') this.#player.say({ type: 'retry' })
-    else if (phase.kind === 'failed' && text === 'e') this.#player.say({ type: 'explain' })
+    if (phase.kind === 'turn' || phase.kind === 'ready') return this.#player.interceptLine(text)
+    if (phase.kind === 'changed' && text === 'g') this.#player.handleInput({ type: 'as-it-is' })
+    else if (phase.kind === 'failed' && text === 'r') this.#player.handleInput({ type: 'retry' })
+    else if (phase.kind === 'failed' && text === 'e') this.#player.handleInput({ type: 'explain' })
     else return false
     return true
   }
@@ -149,128 +148,133 @@ export class PlayGuide implements Guide {
   interrupt(): boolean {
     const { kind } = this.#player.state.phase
     if (kind !== 'running' && kind !== 'turn') return false
-    this.#player.say({ type: 'stop' })
+    this.#player.handleInput({ type: 'stop' })
     return true
   }
 
   summary(): readonly string[] {
     const { state } = this.#player
-    if (state.phase.kind === 'done') return doneLines(state, state.phase.outcome.next, 'shell', this.#flags)
+    if (state.phase.kind === 'done') return lessonSummaryLines(state, state.phase.outcome.next, 'shell', this.#flags)
     const { lesson, blocks, phase } = state
-    const { steps, of } = countsOf(state)
-    // A lab that broke did so in the last block that began.
-    const place = phase.kind === 'broken' ? ([...blocks.keys()].at(-1) ?? 0) : placeOf(state)
-    const on = steps === 0 ? null : commandOnFrom(lesson, place)
+    const { steps, of } = progressCounts(state)
+    // If the lab failed, resume from the last block that started.
+    const place = phase.kind === 'broken' ? ([...blocks.keys()].at(-1) ?? 0) : currentPartIndex(state)
+    const on = steps === 0 ? null : resumeCommand(lesson, place)
     return [
       `${steps} of ${of} steps of "${lesson.title}"; ${on === null ? 'again from the beginning' : 'on from here'}:`,
-      `${toType(on ?? lesson.command)}${this.#flags}`,
+      `${commandHint(on ?? lesson.command)}${this.#flags}`,
     ]
   }
 
-  #named(name: string): boolean {
+  #handleNamedKey(name: string): boolean {
     switch (name) {
       case 'enter':
-        if (this.#atEnd) this.#player.goOn()
-        else this.#move(this.#height - 1 - OVERLAP)
+        if (this.#atEnd) this.#player.advance()
+        else this.#scrollBy(this.#height - 1 - PAGE_OVERLAP_ROWS)
         return true
       case 'ctrl-o':
-        this.#open = !this.#open
+        this.#checksExpanded = !this.#checksExpanded
         for (const listener of this.#listeners) listener()
         return true
       case 'alt-down':
       case 'ctrl-down':
-        this.#move(Math.ceil(this.#height / 2))
+        this.#scrollBy(Math.ceil(this.#height / 2))
         return true
       case 'alt-up':
       case 'ctrl-up':
-        this.#move(-Math.ceil(this.#height / 2))
+        this.#scrollBy(-Math.ceil(this.#height / 2))
         return true
       default:
         return false
     }
   }
 
-  /** A question that is not in sight is brought there first. */
+  /** Handles a digit as an answer. If the question is not visible, scrolls to it instead. */
   #choose(text: string, at: number): boolean {
     const part = this.#player.state.lesson.parts[at]
-    // Digits alone: commands begin with letters, and may be typed at any time.
+    // Only digits answer a question, because commands start with letters and may be typed at any time.
     const { phase } = this.#player.state
     const again = phase.kind === 'asking' && phase.again !== undefined
-    const choice = /^[1-9]$/.test(text) ? orderOf(this.#player.state, at, again)[Number(text) - 1] : undefined
+    const choice = /^[1-9]$/.test(text) ? choiceOrder(this.#player.state, at, again)[Number(text) - 1] : undefined
     if (part?.kind !== 'predict' || choice === undefined) return false
-    if (this.#atEnd) this.#player.say({ type: 'choose', choice })
-    else this.#move(Number.MAX_SAFE_INTEGER)
+    if (this.#atEnd) this.#player.handleInput({ type: 'choose', choice })
+    else this.#scrollBy(Number.MAX_SAFE_INTEGER)
     return true
   }
 
-  #draw({ columns, rows: height }: Area, style: Style): Drawn {
+  #render({ columns, rows: height }: Area, style: Style): RenderedLesson {
     const { state } = this.#player
-    const [known, open] = [this.#drawn, this.#open]
-    const roomy = height >= ROOMY
+    const [cached, open] = [this.#rendered, this.#checksExpanded]
+    const roomy = height >= ROOMY_ROWS
     const same =
-      known?.state === state && known.columns === columns && known.roomy === roomy && known.open === open && known.style === style
-    if (known !== null && same) return known
+      cached?.state === state && cached.columns === columns && cached.roomy === roomy && cached.open === open && cached.style === style
+    if (cached !== null && same) return cached
     const lesson = lessonRows(state, columns, style, { roomy, open })
-    // Where rows are few the keys below the prompt say it alone.
-    const said = saysEnough(state.phase) && (state.notice === null || state.phase.kind === 'asking')
-    const panel = !roomy && said ? [] : panelRows(state, columns, style)
+    // On a small screen, omit the panel if the key hints below the prompt say the same.
+    const isRedundant = isPanelRedundant(state.phase) && (state.notice === null || state.phase.kind === 'asking')
+    const panel = !roomy && isRedundant ? [] : lessonPanelRows(state, columns, style)
     const rows = panel.length === 0 ? lesson.rows : [...lesson.rows, [], ...panel]
-    this.#drawn = { state, columns, roomy, style, open, lesson, rows }
-    return this.#drawn
+    this.#rendered = { state, columns, roomy, style, open, lesson, rows }
+    return this.#rendered
   }
 
-  /** Keys mean what the newest state says, drawn or not. */
-  #catchUp(): void {
-    if (this.#last !== null && this.#drawn?.state !== this.#player.state) this.rows(this.#last.area, this.#last.style)
+  /** Re-renders if the state has changed, so that keys act on the newest state even before it is drawn. */
+  #renderIfStale(): void {
+    if (this.#lastViewport !== null && this.#rendered?.state !== this.#player.state)
+      this.rows(this.#lastViewport.area, this.#lastViewport.style)
   }
 
-  /** In another size the same words stay in sight, as near as can be told: whoever had read to the end is still there, and of a whole that fits no more what is new. */
+  /**
+   * Keeps roughly the same text visible after a resize. A viewport at the end stays there; if the whole lesson was visible, it is
+   * positioned afresh.
+   */
   #resize({ columns, rows }: Area, length: number): void {
     const height = Math.max(1, rows)
     const same = columns === this.#columns && height === this.#height
-    if (!same && this.#length > 0) {
-      const atEnd = this.#top + this.#height >= this.#length
-      if (atEnd && this.#top === 0) this.#placed = ''
-      else this.#top = atEnd ? length : Math.round((this.#top * length) / this.#length)
+    if (!same && this.#rowCount > 0) {
+      const atEnd = this.#top + this.#height >= this.#rowCount
+      if (atEnd && this.#top === 0) this.#scrollKey = ''
+      else this.#top = atEnd ? length : Math.round((this.#top * length) / this.#rowCount)
     }
     this.#height = height
     this.#columns = columns
   }
 
-  /** What is new begins below the end of what ran; while something runs or is told, its end is in sight. */
-  #place(length: number, { fresh, ran, focus }: LessonRows): void {
+  /** Positions the viewport: on the running command, at the start of new text, or at the end if the panel has a message. */
+  #autoScroll(length: number, { firstNewRow: fresh, followsBlock: ran, focus }: LessonRows): void {
     const { phase, notice } = this.#player.state
-    const missed =
+    const isWrongAttempt =
       notice?.tone === 'warn' && (phase.kind === 'turn' || (phase.kind === 'ready' && beginsWithTask(this.#player.state, phase.at)))
-    const reading = isReading(phase) && !missed
+    const reading = isReading(phase) && !isWrongAttempt
     const kind = reading ? 'reading' : phase.kind
     const more = phase.kind === 'turn' ? `${phase.line} ${phase.shown}` : 'explained' in phase && phase.explained
-    const place = `${kind} ${placeOf(this.#player.state)} ${more} ${missed && notice.lines}`
+    const place = `${kind} ${currentPartIndex(this.#player.state)} ${more} ${isWrongAttempt && notice.lines}`
     const last = Math.max(0, length - this.#height)
-    if (phase.kind === 'running') this.#top = Math.min(last, Math.max(0, (focus ?? 0) - BEFORE))
-    else if (place !== this.#placed) this.#top = reading ? Math.min(last, fresh - (ran ? Math.floor(this.#height * LOOK_BACK) : 0)) : last
+    if (phase.kind === 'running') this.#top = Math.min(last, Math.max(0, (focus ?? 0) - CONTEXT_ROWS))
+    else if (place !== this.#scrollKey)
+      this.#top = reading ? Math.min(last, fresh - (ran ? Math.floor(this.#height * PREVIOUS_BLOCK_FRACTION) : 0)) : last
     this.#top = Math.max(0, Math.min(last, this.#top))
-    this.#placed = place
+    this.#scrollKey = place
   }
 
   get #atEnd(): boolean {
-    return this.#drawn === null || this.#top + this.#height >= this.#drawn.rows.length
+    return this.#rendered === null || this.#top + this.#height >= this.#rendered.rows.length
   }
 
-  #move(by: number): void {
-    const last = Math.max(0, (this.#drawn?.rows.length ?? 0) - this.#height)
+  #scrollBy(by: number): void {
+    const last = Math.max(0, (this.#rendered?.rows.length ?? 0) - this.#height)
     this.#top = Math.max(0, Math.min(last, this.#top + by))
     for (const listener of this.#listeners) listener()
   }
 }
 
-/** The lesson and the keys say what comes now. */
-function saysEnough(phase: Phase): boolean {
+/** Whether the lesson text and the key hints already say what to do next. */
+function isPanelRedundant(phase: PlayPhase): boolean {
   return isReading(phase) || phase.kind === 'turn'
 }
 
-/** Nothing runs and nothing is wrong: the page is the person's. */
-function isReading(phase: Phase): boolean {
+/** Whether the lesson is idle, with nothing running and no failure to show. */
+function isReading(phase: PlayPhase): boolean {
   const { kind } = phase
   return kind === 'opening' || (kind === 'asking' && phase.again === undefined) || kind === 'ready' || kind === 'doing'
 }

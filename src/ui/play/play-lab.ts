@@ -1,24 +1,24 @@
-/** The lab as the screen sees it while a lesson is played: what runs silently on the way to a heading stays out of the transcript. */
-import type { Judged } from '../../lab/judge/checked.ts'
+/** Wraps the lab during a lesson, so that commands replayed silently to reach a heading stay out of the transcript. */
+import type { VerdictCoverage } from '../../lab/judge/checked.ts'
 import type { LabEvent } from '../../lab/types.ts'
 import type { Scene } from '../../stream/scene.ts'
-import type { Completion, LabDashboard, LabPort, Setup } from '../lab-port.ts'
+import type { Completion, LabDashboard, LabPort, LabSetup } from '../lab-port.ts'
 
 export interface PlayedLesson {
-  /** The command line that plays it again from the beginning. */
+  /** The command line that restarts the lesson. */
   readonly again: string
   wantsViolation(check: string): boolean
 }
 
-export class PlayLab implements LabPort {
+export class LessonLab implements LabPort {
   readonly #lab: LabPort
-  readonly #quiet: () => boolean
+  readonly #isQuiet: () => boolean
   readonly #lesson: PlayedLesson
 
-  /** `quiet`: asked at each event. */
-  constructor(lab: LabPort, quiet: () => boolean, lesson: PlayedLesson) {
+  /** `isQuiet` is evaluated for each event. */
+  constructor(lab: LabPort, isQuiet: () => boolean, lesson: PlayedLesson) {
     this.#lab = lab
-    this.#quiet = quiet
+    this.#isQuiet = isQuiet
     this.#lesson = lesson
   }
 
@@ -26,10 +26,10 @@ export class PlayLab implements LabPort {
     return this.#lab.do(line, options)
   }
 
-  /** Samples always pass, for the picture goes on; so do answers, to what was told before, and what broke. */
+  /** Even while quiet, passes on failures and events without text (samples and command results), so that the scene stays current. */
   on(name: 'event', listener: (event: LabEvent) => void): void {
     this.#lab.on(name, (event) => {
-      if (event.text === undefined || event.failed === true || !this.#quiet()) listener(event)
+      if (event.text === undefined || event.failed === true || !this.#isQuiet()) listener(event)
     })
   }
 
@@ -49,9 +49,12 @@ export class PlayLab implements LabPort {
     return this.#lab.close()
   }
 
-  /** A lesson may be about the violation: then it is no bad news. */
-  get judged(): readonly Judged[] {
-    return (this.#lab.judged ?? []).map((one) => ({ ...one, expected: one.verdict === 'invalid' && this.#lesson.wantsViolation(one.name) }))
+  /** Marks a violation as expected if the lesson sets out to demonstrate it. */
+  get judged(): readonly VerdictCoverage[] {
+    return (this.#lab.judged ?? []).map((result) => ({
+      ...result,
+      expected: result.verdict === 'invalid' && this.#lesson.wantsViolation(result.name),
+    }))
   }
 
   get again(): string {
@@ -62,7 +65,7 @@ export class PlayLab implements LabPort {
     return this.#lab.folder ?? null
   }
 
-  get setup(): Setup | null {
+  get setup(): LabSetup | null {
     return this.#lab.setup ?? null
   }
 

@@ -1,10 +1,10 @@
-/** The signs of a lesson, each with its ASCII twin. */
+/** The glyphs used in lessons, each with an ASCII fallback. */
 import type { BlockProgress, StepProgress } from '../../lab/play/types.ts'
 import type { Style, Tone } from '../style.ts'
 
-export type PlaySign = 'passed' | 'failed' | 'unknown' | 'running' | 'waiting' | 'here' | 'ask' | 'answer' | 'more' | 'dot'
+export type LessonGlyph = 'passed' | 'failed' | 'unknown' | 'running' | 'waiting' | 'here' | 'ask' | 'answer' | 'more' | 'dot'
 
-const signs: Readonly<Record<PlaySign, readonly [sign: string, ascii: string]>> = {
+const GLYPHS: Readonly<Record<LessonGlyph, readonly [sign: string, ascii: string]>> = {
   passed: ['✓', '+'],
   failed: ['✗', 'x'],
   unknown: ['?', '?'],
@@ -17,24 +17,26 @@ const signs: Readonly<Record<PlaySign, readonly [sign: string, ascii: string]>> 
   dot: ['·', '-'],
 }
 
-export function playSign(name: PlaySign, style: Style): string {
-  return signs[name][style.ascii ? 1 : 0]
+export function lessonGlyph(name: LessonGlyph, style: Style): string {
+  return GLYPHS[name][style.ascii ? 1 : 0]
 }
 
-/** Our own words, where only ASCII can be shown. */
-export function wordsIn(text: string, style: Style): string {
+/** Replaces the middle dots and ellipses of built-in messages on an ASCII-only terminal. */
+export function withAsciiFallback(text: string, style: Style): string {
   return style.ascii ? text.replaceAll(' · ', ', ').replaceAll('…', '...') : text
 }
 
-export const stepLooks: Readonly<Record<StepProgress['status'], { readonly sign: PlaySign; readonly tone: Tone; readonly words: Tone }>> = {
+export const STEP_MARKS: Readonly<
+  Record<StepProgress['status'], { readonly sign: LessonGlyph; readonly tone: Tone; readonly words: Tone }>
+> = {
   waiting: { sign: 'waiting', tone: 'dim', words: 'dim' },
   running: { sign: 'running', tone: 'accent', words: 'bold' },
   passed: { sign: 'passed', tone: 'good', words: 'plain' },
   failed: { sign: 'failed', tone: 'bad', words: 'bad' },
 }
 
-/** Null for one that has not run. */
-export function blockLook(status: BlockProgress['status'] | undefined): { readonly sign: PlaySign; readonly tone: Tone } | null {
+/** Returns null for a block that has not run. */
+export function blockMark(status: BlockProgress['status'] | undefined): { readonly sign: LessonGlyph; readonly tone: Tone } | null {
   switch (status) {
     case 'passed':
       return { sign: 'passed', tone: 'good' }

@@ -1,69 +1,94 @@
-/** A question of a lesson, and the answer to what was chosen. */
+/** Renders a lesson's prediction questions and the feedback on the student's answer. */
 import type { Prediction } from '../../lab/language/lab-types.ts'
-import { orderOf } from '../../lab/play/questions.ts'
-import type { Phase, PlayState } from '../../lab/play/types.ts'
-import { type Row, type Style, span } from '../style.ts'
-import { hang, inlineRows } from './markdown-rows.ts'
-import { blockLook, playSign } from './play-signs.ts'
+import { choiceOrder } from '../../lab/play/questions.ts'
+import type { PlayPhase, PlayState } from '../../lab/play/types.ts'
+import { type Style, type StyledRow, span } from '../style.ts'
+import { hangingIndent, inlineRows } from './markdown-rows.ts'
+import { blockMark, lessonGlyph } from './play-signs.ts'
 
-/** Left of everything but headings. */
+/** Indent of everything except headings. */
 const MARGIN = '  '
 
-export function predictionRows(state: PlayState, at: number, here: boolean, columns: number, style: Style): readonly Row[] {
+export function predictionRows(state: PlayState, at: number, isCurrent: boolean, columns: number, style: Style): readonly StyledRow[] {
   const chosen = state.predictions.get(at)
-  // A question that was passed by on the way to another heading is nobody's.
-  if (chosen === undefined && !here) return []
+  // Hide questions that were skipped by jumping to a later heading.
+  if (chosen === undefined && !isCurrent) return []
   return questionRows(state, at, false, chosen ?? null, columns, style)
 }
 
-/** `again`: it has come back, with its choices in another order. */
-function questionRows(state: PlayState, at: number, again: boolean, chosen: number | null, columns: number, style: Style): readonly Row[] {
+/** `isRetry` is true if the question is being asked again, with its choices reordered. */
+function questionRows(
+  state: PlayState,
+  at: number,
+  isRetry: boolean,
+  chosen: number | null,
+  columns: number,
+  style: Style,
+): readonly StyledRow[] {
   const part = state.lesson.parts[at]
   if (part?.kind !== 'predict') return []
-  const asked = again || chosen === null
-  const question = hang(`${playSign('ask', style)} `, inlineRows(part.question, columns - 2, style, 'bold'), asked ? 'accent' : 'dim')
-  const choices = orderOf(state, at, again).flatMap((i, shown) => {
-    const mark = i === chosen ? playSign('here', style) : ' '
-    const rows = inlineRows(part.choices[i]?.text ?? '', columns - 6, style, asked || i === chosen ? 'plain' : 'dim')
-    return hang(`  ${mark}${shown + 1} `, rows, asked || i === chosen ? 'accent' : 'dim')
+  const isOpen = isRetry || chosen === null
+  const question = hangingIndent(
+    `${lessonGlyph('ask', style)} `,
+    inlineRows(part.question, columns - 2, style, 'bold'),
+    isOpen ? 'accent' : 'dim',
+  )
+  const choices = choiceOrder(state, at, isRetry).flatMap((i, shown) => {
+    const mark = i === chosen ? lessonGlyph('here', style) : ' '
+    const rows = inlineRows(part.choices[i]?.text ?? '', columns - 6, style, isOpen || i === chosen ? 'plain' : 'dim')
+    return hangingIndent(`  ${mark}${shown + 1} `, rows, isOpen || i === chosen ? 'accent' : 'dim')
   })
   return [...question, ...choices]
 }
 
-export function answerRows({ choices, because }: Prediction, chosen: number, columns: number, style: Style): readonly Row[] {
-  const rights = choices.flatMap(({ right, text }) => (right ? [text] : []))
-  const said = choices[chosen]
-  const width = columns - 4
-  const why = because === '' ? [] : hang(`${MARGIN}  `, inlineRows(capital(because), width, style))
-  if (rights.length === 0) return [...hang(`${MARGIN}  `, inlineRows(`You said: ${said?.text ?? ''}`, width, style)), ...why]
-  const look = blockLook(said?.right === true ? 'passed' : 'failed')
-  const verdict = said?.right === true ? `You were right: ${said.text}` : `You said: ${said?.text ?? ''}`
-  const no = said?.right === true || said?.why === undefined ? [] : hang(`${MARGIN}  `, inlineRows(capital(said.why), width, style))
-  const right = said?.right === true ? [] : hang(`${MARGIN}  `, inlineRows(`Right answer: ${rights.join('; ')}`, width, style, 'bold'))
-  const head = hang(`${MARGIN}${playSign(look?.sign ?? 'dot', style)} `, inlineRows(verdict, width, style, 'bold'), look?.tone ?? 'dim')
-  return [...head, ...no, ...right, ...why]
-}
-
-/** At the end of the lesson, for a first answer that was wrong or never given: the question, and why the newest answer is wrong too. */
-export function againRows(
-  state: PlayState,
-  { at, again }: Extract<Phase, { kind: 'asking' }>,
+export function predictionAnswerRows(
+  { choices, because }: Prediction,
+  chosen: number,
   columns: number,
   style: Style,
-): readonly Row[] {
+): readonly StyledRow[] {
+  const correctTexts = choices.flatMap(({ right, text }) => (right ? [text] : []))
+  const picked = choices[chosen]
+  const width = columns - 4
+  const why = because === '' ? [] : hangingIndent(`${MARGIN}  `, inlineRows(capitalise(because), width, style))
+  if (correctTexts.length === 0)
+    return [...hangingIndent(`${MARGIN}  `, inlineRows(`You said: ${picked?.text ?? ''}`, width, style)), ...why]
+  const status = blockMark(picked?.right === true ? 'passed' : 'failed')
+  const verdict = picked?.right === true ? `You were right: ${picked.text}` : `You said: ${picked?.text ?? ''}`
+  const whyWrong =
+    picked?.right === true || picked?.why === undefined
+      ? []
+      : hangingIndent(`${MARGIN}  `, inlineRows(capitalise(picked.why), width, style))
+  const right =
+    picked?.right === true ? [] : hangingIndent(`${MARGIN}  `, inlineRows(`Right answer: ${correctTexts.join('; ')}`, width, style, 'bold'))
+  const head = hangingIndent(
+    `${MARGIN}${lessonGlyph(status?.sign ?? 'dot', style)} `,
+    inlineRows(verdict, width, style, 'bold'),
+    status?.tone ?? 'dim',
+  )
+  return [...head, ...whyWrong, ...right, ...why]
+}
+
+/** Renders a missed or skipped question that is repeated at the end of the lesson, with feedback on the latest wrong answer. */
+export function retryQuestionRows(
+  state: PlayState,
+  { at, again }: Extract<PlayPhase, { kind: 'asking' }>,
+  columns: number,
+  style: Style,
+): readonly StyledRow[] {
   const part = state.lesson.parts[at]
   const wrong = again?.wrong ?? null
   if (part?.kind !== 'predict') return []
   const reason = part.choices[wrong ?? -1]?.why
-  const why = wrong === null ? null : `Not that one. ${reason === undefined ? 'The lesson above has the answer.' : capital(reason)}`
+  const why = wrong === null ? null : `Not that one. ${reason === undefined ? 'The lesson above has the answer.' : capitalise(reason)}`
   return [
     [span(state.predictions.has(at) ? 'One question comes back' : 'One question from an earlier part', 'bold')],
     ...questionRows(state, at, true, wrong, columns, style),
-    ...(why === null ? [] : hang(`${playSign('failed', style)} `, inlineRows(why, columns - 2, style), 'bad')),
+    ...(why === null ? [] : hangingIndent(`${lessonGlyph('failed', style)} `, inlineRows(why, columns - 2, style), 'bad')),
   ]
 }
 
-/** The first letter of a sentence; the name of a node or a client stays as it is. */
-function capital(text: string): string {
+/** Capitalises the first letter, unless the text starts with a node or client id. */
+function capitalise(text: string): string {
   return /^[a-z]\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
 }

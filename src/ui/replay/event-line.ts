@@ -1,14 +1,14 @@
-/** A line of events.jsonl as an event, with words for people where the lab left them to whoever shows it. */
+/** Parses a line of events.jsonl, and adds display text to events that were recorded without it. */
 import type { LabEvent } from '../../history/types.ts'
-import { eventIn } from '../../stream/event-shape.ts'
+import { validateEvent } from '../../stream/event-shape.ts'
 
-/** Null: no event, or not what its type promises. A run that was killed leaves one such line, its last. */
-export function eventOf(line: string): LabEvent | null {
-  const event = eventIn(parsed(line))
-  return event === null ? null : worded(event)
+/** Returns null for a malformed line, such as the truncated last line of a killed run. */
+export function parseEventLine(line: string): LabEvent | null {
+  const event = validateEvent(tryParseJson(line))
+  return event === null ? null : withText(event)
 }
 
-function parsed(line: string): unknown {
+function tryParseJson(line: string): unknown {
   try {
     return JSON.parse(line)
   } catch {
@@ -16,16 +16,16 @@ function parsed(line: string): unknown {
   }
 }
 
-/** Verdicts and blocks of a lab file are told elsewhere while a lab runs: by an answer, by the runner's own report. Here they are all there is. */
-function worded(event: LabEvent): LabEvent {
+/** Adds text to check and block events. A live lab reports these by other means, but a replay has only the events. */
+function withText(event: LabEvent): LabEvent {
   if (event.text !== undefined) return event
-  if (event.type === 'check') return checkWords(event)
+  if (event.type === 'check') return withCheckText(event)
   if (event.type !== 'block' || typeof event.heading !== 'string') return event
   const failed = event.status === 'failed'
   return { ...event, text: `${event.status === 'begun' ? '' : `${event.status}: `}${event.heading}`, ...(failed ? { failed } : {}) }
 }
 
-function checkWords(event: LabEvent): LabEvent {
+function withCheckText(event: LabEvent): LabEvent {
   const { name, verdict: found } = event
   if (typeof found !== 'object' || found === null || !('verdict' in found)) return event
   const why = 'why' in found && found.why !== '' ? `: ${found.why}` : ''

@@ -1,4 +1,4 @@
-/** The moments that people step to: what was done to the cluster, what it did, and what went wrong. */
+/** Landmarks are the moments that a replay can jump to: faults, repairs, health and leader changes, and failures. */
 import type { LabEvent } from '../../history/types.ts'
 import type { HealthState } from '../../modes/mode.ts'
 import type { Scene } from '../../stream/scene.ts'
@@ -6,28 +6,28 @@ import type { Scene } from '../../stream/scene.ts'
 export type LandmarkKind = 'fault' | 'undone' | 'health' | 'leader' | 'failure'
 
 export interface Landmark {
-  /** When the picture shows it. Nanoseconds since the run began. */
+  /** Nanoseconds since the start of the run. */
   readonly atNs: number
   readonly kind: LandmarkKind
   readonly text: string
-  /** Of `health`. */
+  /** Set only for `health` landmarks. */
   readonly state?: HealthState
 }
 
-/** Failures, and all others: a run with more of them is stepped through up to there; nothing else is lost. */
-export const MOST_LANDMARKS = 20_000
-/** A block fails because something in it failed: that moment has been told. */
+/** Limit on failure landmarks, and separately on all others. Later events can still be played, but not jumped to. */
+export const MAX_LANDMARKS = 20_000
+/** A block failure this soon after another failure has the same cause, and gets no landmark. */
 const SAME_FAILURE_NS = 1_000_000_000
-/** So long before the first failure is the moment before it broke. */
-const BEFORE_NS = 100_000_000
+/** Jumping to the first failure lands this long before it. */
+const FAILURE_LEAD_NS = 100_000_000
 
-/** What `event` is to people, as the scene became `after`. `earlier`: the failure before it. In no order. */
-export function landmarksOf(before: Scene, after: Scene, event: LabEvent, earlier: Landmark | null): readonly Landmark[] {
+/** Returns the landmarks, unsorted, for an event that changed the scene from `before` to `after`. */
+export function landmarksOf(before: Scene, after: Scene, event: LabEvent, previousFailure: Landmark | null): readonly Landmark[] {
   const atNs = after.nowNs
-  const failure = failureIn(before, after, event)
+  const failure = describeFailure(before, after, event)
   if (failure !== null) {
-    const told = event.type === 'block' && earlier !== null && atNs - earlier.atNs < SAME_FAILURE_NS
-    return told ? [] : [{ atNs, kind: 'failure', text: failure }, ...witnessOf(event, atNs)]
+    const isDuplicate = event.type === 'block' && previousFailure !== null && atNs - previousFailure.atNs < SAME_FAILURE_NS
+    return isDuplicate ? [] : [{ atNs, kind: 'failure', text: failure }, ...witnessLandmarks(event, atNs)]
   }
   switch (event.type) {
     case 'fault':
@@ -40,7 +40,7 @@ export function landmarksOf(before: Scene, after: Scene, event: LabEvent, earlie
     }
     case 'cluster': {
       const { leader, term, led } = after
-      // The term may be that of one who only asks for votes: it alone says nothing about who leads.
+      // Ignore a change of term alone: a candidate may have raised it without winning.
       if (leader === null || leader === before.leader) return []
       return [{ atNs, kind: 'leader', text: `${leader} leads${term === null ? '' : `, ${led.term} ${term}`}` }]
     }
@@ -49,8 +49,8 @@ export function landmarksOf(before: Scene, after: Scene, event: LabEvent, earlie
   }
 }
 
-/** A check speaks at the end of what went wrong long before: the last answer of its witness is the first that was wrong. */
-function witnessOf({ type, name, verdict }: LabEvent, atNs: number): readonly Landmark[] {
+/** A check runs long after the violation, so add a landmark at the last response in its witness, which is the first wrong one. */
+function witnessLandmarks({ type, name, verdict }: LabEvent, atNs: number): readonly Landmark[] {
   if (type !== 'check' || typeof verdict !== 'object' || verdict === null || !('witness' in verdict)) return []
   const times = Array.isArray(verdict.witness) ? verdict.witness.map((line: unknown) => timeOf(line)).filter((ns) => ns !== null) : []
   const lastNs = times.reduce((latest, ns) => Math.max(latest, ns), -1)
@@ -62,8 +62,8 @@ function timeOf(line: unknown): number | null {
   return typeof line === 'object' && line !== null && 'time' in line && typeof line.time === 'number' ? line.time : null
 }
 
-/** Why the event is bad news, in words; null: it is none. */
-function failureIn(before: Scene, after: Scene, event: LabEvent): string | null {
+/** Returns null if the event is not a failure. */
+function describeFailure(before: Scene, after: Scene, event: LabEvent): string | null {
   if (event.failed === true || event.type === 'finding' || event.type === 'exit') return event.text ?? event.type
   if (event.type === 'answer') return failedExpectation(event)
   if (event.type !== 'invariants') return null
@@ -78,16 +78,16 @@ function failedExpectation({ command, answer }: LabEvent): string | null {
   return `${command}${'text' in answer ? `: ${answer.text}` : ''}`
 }
 
-/** The moment before the first failure; null: nothing failed. */
-export function beforeItBroke(landmarks: readonly Landmark[]): number | null {
+/** Returns null if nothing failed. */
+export function timeBeforeFirstFailure(landmarks: readonly Landmark[]): number | null {
   const first = landmarks.find(({ kind }) => kind === 'failure')
-  return first === undefined ? null : Math.max(0, first.atNs - BEFORE_NS)
+  return first === undefined ? null : Math.max(0, first.atNs - FAILURE_LEAD_NS)
 }
 
-export function nextAfter(landmarks: readonly Landmark[], ns: number, kinds?: readonly LandmarkKind[]): Landmark | null {
+export function nextLandmark(landmarks: readonly Landmark[], ns: number, kinds?: readonly LandmarkKind[]): Landmark | null {
   return landmarks.find(({ atNs, kind }) => atNs > ns && (kinds === undefined || kinds.includes(kind))) ?? null
 }
 
-export function lastBefore(landmarks: readonly Landmark[], ns: number, kinds?: readonly LandmarkKind[]): Landmark | null {
+export function previousLandmark(landmarks: readonly Landmark[], ns: number, kinds?: readonly LandmarkKind[]): Landmark | null {
   return landmarks.findLast(({ atNs, kind }) => atNs < ns && (kinds === undefined || kinds.includes(kind))) ?? null
 }

@@ -1,29 +1,29 @@
-/** The transcript at a moment of a recorded run: commands as they were given, with their answers as far as they had come, and what happened between. */
+/** Rebuilds the transcript at one moment of a recorded run: commands, the results received by then, and events. */
 import type { LabEvent } from '../../history/types.ts'
 import type { CommandScene, Scene } from '../../stream/scene.ts'
-import { joins } from '../screen/said-alike.ts'
-import type { Item } from '../screen/transcript.ts'
+import { mergeEvent } from '../screen/said-alike.ts'
+import type { TranscriptItem } from '../screen/transcript.ts'
 import { isAnswer, isSmallStall } from '../screen/transcript-log.ts'
 
-/** Whose commands are shown. What chaos does is told by the faults. */
-const SHOWN: readonly string[] = ['person', 'lab']
+/** Authors whose commands are shown. Chaos commands are omitted, because they appear as fault events. */
+const SHOWN_AUTHORS: readonly string[] = ['person', 'lab']
 
-export function recordedItems({ events, commands }: Pick<Scene, 'events' | 'commands'>): readonly Item[] {
-  const asked = new Map(commands.map((command) => [keyOf(command.atNs, command.text), command]))
-  const items: Item[] = []
+export function recordedTranscript({ events, commands }: Pick<Scene, 'events' | 'commands'>): readonly TranscriptItem[] {
+  const commandsByKey = new Map(commands.map((command) => [keyOf(command.atNs, command.text), command]))
+  const items: TranscriptItem[] = []
   for (const event of events) {
     if (isSmallStall(event)) continue
-    const joined = joins(items, event)
-    if (joined !== null) items[joined.at] = joined.item
-    else if (event.type === 'command') items.push(...commandItem(event, asked.get(keyOf(event.time, event.text))))
+    const merged = mergeEvent(items, event)
+    if (merged !== null) items[merged.at] = merged.item
+    else if (event.type === 'command') items.push(...commandItem(event, commandsByKey.get(keyOf(event.time, event.text))))
     else if (event.text !== undefined) items.push({ type: 'event', event, others: [] })
   }
   return items
 }
 
-/** The scene forgets a command sooner than an event: then its answer is not known any more. */
-function commandItem(event: LabEvent, command: CommandScene | undefined): readonly Item[] {
-  if (typeof event.author === 'string' && !SHOWN.includes(event.author)) return []
+/** The scene keeps fewer commands than events, so an old command is shown without its result. */
+function commandItem(event: LabEvent, command: CommandScene | undefined): readonly TranscriptItem[] {
+  if (typeof event.author === 'string' && !SHOWN_AUTHORS.includes(event.author)) return []
   if (command === undefined) return [{ type: 'event', event, others: [] }]
   const outcome = isAnswer(command.answer) ? ({ type: 'answer', answer: command.answer } as const) : null
   return [{ type: 'command', line: command.text, sinceMs: command.atNs / 1e6, outcome }]

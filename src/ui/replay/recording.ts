@@ -1,45 +1,45 @@
 /**
- * A recorded run under somebody's thumb: the picture at any moment is what the events up to it come to. The file is read through once, and the
- * picture kept at places along it; to go somewhere is to read on from the nearest of them. So memory does not grow with the run.
+ * A seekable recording of a run. One pass over events.jsonl saves a bounded number of scene checkpoints, and a seek replays events from the
+ * nearest one, so the events need not fit in memory.
  */
 import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs'
 import type { LabEvent } from '../../history/types.ts'
-import { ByteLines } from '../../stream/byte-lines.ts'
+import { ByteLineSplitter } from '../../stream/byte-lines.ts'
 import { emptyScene, reduceScene, type Scene, startingNode } from '../../stream/scene.ts'
 import type { SceneSource } from '../screen/types.ts'
-import { eventOf } from './event-line.ts'
-import { type Landmark, landmarksOf, MOST_LANDMARKS } from './landmarks.ts'
+import { parseEventLine } from './event-line.ts'
+import { type Landmark, landmarksOf, MAX_LANDMARKS } from './landmarks.ts'
 
 export interface RecordingLimits {
-  /** Between two places, in bytes, to begin with: some hundred events. */
+  /** Initial distance between checkpoints in bytes: a few hundred events. */
   readonly spacing: number
-  /** Of more places than this every second one is given up, and they stand twice as far apart from then on. */
+  /** Maximum number of checkpoints. Beyond it, every second one is dropped and the spacing doubles. */
   readonly places: number
-  /** Events between two waypoints within the stretch where one is: whoever steps back goes no farther. */
+  /** Events between waypoints, the finer checkpoints in the current segment that make stepping back cheap. */
   readonly waypoint: number
 }
 
-const USUAL: RecordingLimits = { spacing: 64_000, places: 96, waypoint: 200 }
-/** Stretches between places whose events are kept: where one is, and where one was. */
-const STRETCHES = 2
+const DEFAULT_LIMITS: RecordingLimits = { spacing: 64_000, places: 96, waypoint: 200 }
+/** Number of parsed segments (the events between two checkpoints) to cache: the current one and the previous one. */
+const CACHED_SEGMENTS = 2
 
-/** The picture before the byte at `offset`. */
-interface Place {
+/** The scene after all events before byte `offset`. */
+interface Checkpoint {
   readonly offset: number
   readonly scene: Scene
 }
 
-/** Where one stands: before event `index` of the stretch behind place `place`. */
-interface Standing {
+/** A replay position: before event `index` of the segment that starts at checkpoint number `place`. */
+interface Position {
   readonly place: number
   readonly index: number
   readonly scene: Scene
 }
 
-interface Read {
-  readonly places: readonly Place[]
+interface RecordingIndex {
+  readonly places: readonly Checkpoint[]
   readonly size: number
-  /** The first that knows its nodes. */
+  /** The first scene that has a mode and nodes. */
   readonly opening: Scene
   readonly end: Scene
   readonly landmarks: readonly Landmark[]
@@ -49,44 +49,44 @@ interface Read {
 
 export class Recording implements SceneSource {
   readonly #file: number
-  readonly #read: Read
+  readonly #index: RecordingIndex
   readonly #limits: RecordingLimits
   readonly #listeners = new Set<() => void>()
-  readonly #stretches = new Map<number, readonly LabEvent[]>()
-  /** Before anything is told: the nodes there will be. */
+  readonly #segments = new Map<number, readonly LabEvent[]>()
+  /** Mode and nodes to show before the first event. */
   readonly #opening: Pick<Scene, 'mode' | 'nodes'>
-  /** All behind the same place, in order. */
-  #waypoints: Standing[] = []
-  #standing: Standing
+  /** Waypoints of a single segment, in order. */
+  #waypoints: Position[] = []
+  #position: Position
   #scene: Scene
 
-  constructor(file: number, read: Read, limits: RecordingLimits) {
+  constructor(file: number, index: RecordingIndex, limits: RecordingLimits) {
     this.#file = file
     this.#limits = limits
-    this.#read = read
-    this.#standing = { place: 0, index: 0, scene: EMPTY }
-    this.#opening = { mode: read.opening.mode, nodes: read.opening.nodes.map(({ id }) => startingNode(id)) }
+    this.#index = index
+    this.#position = { place: 0, index: 0, scene: EMPTY }
+    this.#opening = { mode: index.opening.mode, nodes: index.opening.nodes.map(({ id }) => startingNode(id)) }
     this.#scene = { ...EMPTY, ...this.#opening }
   }
 
-  /** As it is at the cursor. */
+  /** The scene at the cursor. */
   get scene(): Scene {
     return this.#scene
   }
 
-  /** As it was in the end. */
+  /** The final scene of the run. */
   get end(): Scene {
-    return this.#read.end
+    return this.#index.end
   }
 
-  /** In the order of time. */
+  /** Sorted by time. */
   get landmarks(): readonly Landmark[] {
-    return this.#read.landmarks
+    return this.#index.landmarks
   }
 
-  /** What could not be kept or read. */
+  /** Numbers of unreadable lines and of landmarks dropped over the limit. */
   get left(): { readonly lines: number; readonly landmarks: number } {
-    return { lines: this.#read.unread, landmarks: this.#read.landmarksLeft }
+    return { lines: this.#index.unread, landmarks: this.#index.landmarksLeft }
   }
 
   listen(changed: () => void): () => void {
@@ -94,11 +94,11 @@ export class Recording implements SceneSource {
     return () => this.#listeners.delete(changed)
   }
 
-  /** The picture of everything that had happened at `ns`, and the clock there. Throws what reading the file throws. */
+  /** Moves the cursor to `ns` and applies all events up to that time. Throws if the file cannot be read. */
   seek(ns: number): void {
     const atNs = Math.max(0, Math.min(this.end.nowNs, ns))
-    this.#standing = this.#goOn(this.#nearest(atNs), atNs)
-    const { scene } = this.#standing
+    this.#position = this.#replayTo(this.#nearest(atNs), atNs)
+    const { scene } = this.#position
     this.#scene = { ...scene, ...(scene.mode === '' ? this.#opening : {}), nowNs: atNs }
     for (const listener of this.#listeners) listener()
   }
@@ -107,159 +107,156 @@ export class Recording implements SceneSource {
     closeSync(this.#file)
   }
 
-  /** The farthest known standing from which one can read on to `atNs`. */
-  #nearest(atNs: number): Standing {
-    const { places } = this.#read
+  /** Returns the latest known position that is not after `atNs`. */
+  #nearest(atNs: number): Position {
+    const { places } = this.#index
     const place = Math.max(
       0,
       places.findLastIndex(({ scene }) => scene.nowNs <= atNs),
     )
     const start = { place, index: 0, scene: places[place]?.scene ?? EMPTY }
-    const known = [...this.#waypoints, this.#standing].filter((one) => one.scene.nowNs <= atNs && one.place >= place)
-    return known.reduce((best, one) => (isFarther(one, best) ? one : best), start)
+    const candidates = [...this.#waypoints, this.#position].filter((position) => position.scene.nowNs <= atNs && position.place >= place)
+    return candidates.reduce((best, position) => (isFarther(position, best) ? position : best), start)
   }
 
-  #goOn(from: Standing, atNs: number): Standing {
+  #replayTo(from: Position, atNs: number): Position {
     let { place, index, scene } = from
-    for (; place < this.#read.places.length; place++) {
-      const events = this.#stretch(place)
+    for (; place < this.#index.places.length; place++) {
+      const events = this.#loadSegment(place)
       for (; index < events.length; index++) {
         const event = events[index]
         if (event === undefined || event.time > atNs) return { place, index, scene }
         scene = reduceScene(scene, event)
-        if ((index + 1) % this.#limits.waypoint === 0) this.#pass({ place, index: index + 1, scene })
+        if ((index + 1) % this.#limits.waypoint === 0) this.#addWaypoint({ place, index: index + 1, scene })
       }
       index = 0
     }
     return { place, index, scene }
   }
 
-  #pass(waypoint: Standing): void {
+  #addWaypoint(waypoint: Position): void {
     const last = this.#waypoints.at(-1)
     if (last?.place !== waypoint.place) this.#waypoints = [waypoint]
     else if (last.index < waypoint.index) this.#waypoints.push(waypoint)
   }
 
-  #stretch(place: number): readonly LabEvent[] {
-    const known = this.#stretches.get(place)
-    if (known !== undefined) return known
-    const { places, size } = this.#read
+  #loadSegment(place: number): readonly LabEvent[] {
+    const cached = this.#segments.get(place)
+    if (cached !== undefined) return cached
+    const { places, size } = this.#index
     const from = places[place]?.offset ?? size
     const buffer = Buffer.alloc((places[place + 1]?.offset ?? size) - from)
-    const lines = new ByteLines(from)
-    const whole = [...lines.feed(buffer.subarray(0, readSync(this.#file, buffer, 0, buffer.length, from))), lines.rest()]
-    const events = whole.map((line) => (line?.text ? eventOf(line.text) : null)).filter((event) => event !== null)
-    const oldest = this.#stretches.size >= STRETCHES ? this.#stretches.keys().next().value : undefined
-    if (oldest !== undefined) this.#stretches.delete(oldest)
-    this.#stretches.set(place, events)
+    const lines = new ByteLineSplitter(from)
+    const segmentLines = [...lines.feed(buffer.subarray(0, readSync(this.#file, buffer, 0, buffer.length, from))), lines.rest()]
+    const events = segmentLines.map((line) => (line?.text ? parseEventLine(line.text) : null)).filter((event) => event !== null)
+    const oldest = this.#segments.size >= CACHED_SEGMENTS ? this.#segments.keys().next().value : undefined
+    if (oldest !== undefined) this.#segments.delete(oldest)
+    this.#segments.set(place, events)
     return events
   }
 }
 
 const EMPTY = emptyScene('', [])
 
-function isFarther(a: Standing, b: Standing): boolean {
+function isFarther(a: Position, b: Position): boolean {
   return a.place > b.place || (a.place === b.place && a.index > b.index)
 }
 
-/**
- * Reads `path` through, up to where it ends now; the recording stands at its beginning. `progress`: bytes read, of all. Throws what opening and
- * reading throw.
- */
+/** Indexes the file up to its current end, and returns a recording positioned at the start. Throws if the file cannot be opened or read. */
 export async function openRecording(
   path: string,
-  progress: (bytes: number, all: number) => void = () => {},
-  limits: RecordingLimits = USUAL,
+  progress: (bytes: number, totalBytes: number) => void = () => {},
+  limits: RecordingLimits = DEFAULT_LIMITS,
 ): Promise<Recording> {
   const file = openSync(path, 'r')
   try {
-    return new Recording(file, await readThrough(path, fstatSync(file).size, progress, limits), limits)
+    return new Recording(file, await buildIndex(path, fstatSync(file).size, progress, limits), limits)
   } catch (error) {
     closeSync(file)
     throw error
   }
 }
 
-async function readThrough(
+async function buildIndex(
   path: string,
   size: number,
-  progress: (bytes: number, all: number) => void,
+  progress: (bytes: number, totalBytes: number) => void,
   limits: RecordingLimits,
-): Promise<Read> {
-  const reader = new Reader(limits)
-  const lines = new ByteLines()
+): Promise<RecordingIndex> {
+  const builder = new IndexBuilder(limits)
+  const lines = new ByteLineSplitter()
   if (size > 0) {
     let bytes = 0
     for await (const chunk of createReadStream(path, { end: size - 1, highWaterMark: 256 * 1024 })) {
-      for (const { next, text } of lines.feed(chunk)) reader.line(text, next)
+      for (const { next, text } of lines.feed(chunk)) builder.addLine(text, next)
       bytes += chunk.length
       progress(bytes, size)
     }
   }
   const rest = lines.rest()
-  if (rest !== null) reader.line(rest.text, rest.next)
-  return reader.read(size)
+  if (rest !== null) builder.addLine(rest.text, rest.next)
+  return builder.build(size)
 }
 
-class Reader {
+class IndexBuilder {
   readonly #limits: RecordingLimits
   readonly #landmarks: Landmark[] = []
-  /** A soak has more faults than can be kept, and may break at its very end. */
-  readonly #kept = { failures: 0, others: 0 }
+  /** Failures have their own quota, because a soak test may exceed the limit with faults and then fail at its very end. */
+  readonly #landmarkCounts = { failures: 0, others: 0 }
   #spacing: number
-  #places: Place[] = [{ offset: 0, scene: EMPTY }]
+  #checkpoints: Checkpoint[] = [{ offset: 0, scene: EMPTY }]
   #scene: Scene = EMPTY
   #opening: Scene | null = null
-  #failure: Landmark | null = null
-  #landmarksLeft = 0
-  #unread = 0
+  #lastFailure: Landmark | null = null
+  #droppedLandmarks = 0
+  #unreadableLines = 0
 
   constructor(limits: RecordingLimits) {
     this.#limits = limits
     this.#spacing = limits.spacing
   }
 
-  /** `next`: where the line behind it begins. */
-  line(text: string | null, next: number): void {
+  /** `next` is the byte offset of the following line. */
+  addLine(text: string | null, next: number): void {
     if (text?.trim() === '') return
-    const event = text === null ? null : eventOf(text)
-    if (event === null) this.#unread++
+    const event = text === null ? null : parseEventLine(text)
+    if (event === null) this.#unreadableLines++
     else {
       const scene = reduceScene(this.#scene, event)
-      for (const landmark of landmarksOf(this.#scene, scene, event, this.#failure)) this.#mark(landmark)
+      for (const landmark of landmarksOf(this.#scene, scene, event, this.#lastFailure)) this.#addLandmark(landmark)
       if (scene.mode !== '') this.#opening ??= scene
       this.#scene = scene
     }
-    if (next - (this.#places.at(-1)?.offset ?? 0) >= this.#spacing) this.#keep({ offset: next, scene: this.#scene })
+    if (next - (this.#checkpoints.at(-1)?.offset ?? 0) >= this.#spacing) this.#addCheckpoint({ offset: next, scene: this.#scene })
   }
 
-  read(size: number): Read {
+  build(size: number): RecordingIndex {
     return {
-      places: this.#places,
+      places: this.#checkpoints,
       size,
       opening: this.#opening ?? EMPTY,
       end: this.#scene,
       landmarks: this.#landmarks.sort((a, b) => a.atNs - b.atNs),
-      landmarksLeft: this.#landmarksLeft,
-      unread: this.#unread,
+      landmarksLeft: this.#droppedLandmarks,
+      unread: this.#unreadableLines,
     }
   }
 
-  #mark(landmark: Landmark): void {
+  #addLandmark(landmark: Landmark): void {
     const kind = landmark.kind === 'failure' ? 'failures' : 'others'
-    if (kind === 'failures') this.#failure = landmark
-    if (this.#kept[kind] === MOST_LANDMARKS) {
-      this.#landmarksLeft++
+    if (kind === 'failures') this.#lastFailure = landmark
+    if (this.#landmarkCounts[kind] === MAX_LANDMARKS) {
+      this.#droppedLandmarks++
       return
     }
-    this.#kept[kind]++
+    this.#landmarkCounts[kind]++
     this.#landmarks.push(landmark)
   }
 
-  #keep(place: Place): void {
-    this.#places.push(place)
-    if (this.#places.length <= this.#limits.places) return
-    this.#places = this.#places.filter((_, at) => at % 2 === 0)
+  #addCheckpoint(place: Checkpoint): void {
+    this.#checkpoints.push(place)
+    if (this.#checkpoints.length <= this.#limits.places) return
+    this.#checkpoints = this.#checkpoints.filter((_, at) => at % 2 === 0)
     this.#spacing *= 2
   }
 }

@@ -1,78 +1,76 @@
-/** A recorded run on the whole screen. Keys move the cursor, the clock moves it while it plays; every frame is the picture at the cursor. */
-import { withoutStart } from '../../stream/ribbon.ts'
+/** The full-screen replay viewer. Keys and the playback timer move the cursor, and each frame shows the scene at the cursor. */
+import { withoutStartup } from '../../stream/ribbon.ts'
 import type { Scene } from '../../stream/scene.ts'
 import type { Key } from '../keys.ts'
-import { type Frame, reachOf } from '../screen/frame.ts'
-import { Stage } from '../screen/stage.ts'
-import type { Item } from '../screen/transcript.ts'
+import { type ScreenFrame, scrollRangeOf } from '../screen/frame.ts'
+import { ScreenHost } from '../screen/stage.ts'
+import type { TranscriptItem } from '../screen/transcript.ts'
 import type { BodyView } from '../screen/types.ts'
 import type { Style } from '../style.ts'
-import type { Size, Terminal } from '../terminal.ts'
-import { helpView } from './help-view.ts'
-import { recordedItems } from './recorded-items.ts'
+import type { Terminal, TerminalSize } from '../terminal.ts'
+import { replayHelpView } from './help-view.ts'
+import { recordedTranscript } from './recorded-items.ts'
 import type { Recording } from './recording.ts'
 import { type ReplayModel, replayFrame } from './replay-frame.ts'
-import { advance, reduceTransport, startTransport, type TransportState, type TransportWorld } from './transport.ts'
+import { advancePlayback, initialPlaybackState, type PlaybackContext, type PlaybackState, reducePlayback } from './transport.ts'
 
-/** Between two pictures while it plays. */
-const PLAY_MS = 100
+const FRAME_INTERVAL_MS = 100
 
-export interface ReplayOptions {
+export interface ReplayScreenOptions {
   readonly recording: Recording
-  /** Where it begins, paused. */
+  /** Initial cursor position. Playback starts paused. */
   readonly atNs: number
   readonly style: Style
   readonly views: readonly BodyView[]
-  /** What the first row says until a key is pressed; null: nothing. */
+  /** A message shown until the first key press, or null. */
   readonly notice: string | null
-  /** Hears what could not be read or drawn; nothing is drawn from then on. */
+  /** Called with any read or render error. Nothing is drawn afterwards. */
   failed(error: unknown): void
   /** Monotonic milliseconds. */
   now(): number
 }
 
 export class ReplayScreen {
-  readonly #options: ReplayOptions
+  readonly #options: ReplayScreenOptions
   readonly #views: readonly BodyView[]
-  readonly #stage: Stage
+  readonly #host: ScreenHost
   readonly #ended: Promise<number>
-  #end: (code: number) => void = () => {}
-  #state: TransportState
-  #items: { readonly scene: Pick<Scene, 'events' | 'commands'>; readonly items: readonly Item[] } | null = null
+  #resolveExit: (code: number) => void = () => {}
+  #state: PlaybackState
+  #items: { readonly scene: Pick<Scene, 'events' | 'commands'>; readonly items: readonly TranscriptItem[] } | null = null
   #timer: NodeJS.Timeout | null = null
   #tickedMs = 0
   #leaving = false
 
-  constructor(terminal: Terminal, options: ReplayOptions) {
+  constructor(terminal: Terminal, options: ReplayScreenOptions) {
     this.#options = options
-    this.#views = [...options.views, helpView(options.views)]
-    const start = startTransport(Math.max(0, Math.min(options.recording.end.nowNs, options.atNs)))
+    this.#views = [...options.views, replayHelpView(options.views)]
+    const start = initialPlaybackState(Math.max(0, Math.min(options.recording.end.nowNs, options.atNs)))
     const hint = options.notice === null ? null : ({ text: options.notice, tone: 'dim' } as const)
     this.#state = { ...start, screen: { ...start.screen, hint } }
-    this.#stage = new Stage(terminal, {
-      keys: (keys) => this.#apply(keys),
+    this.#host = new ScreenHost(terminal, {
+      keys: (keys) => this.#handleKeys(keys),
       frame: (size) => this.#frameOf(size),
       hungUp: () => this.leave(129),
       failed: options.failed,
       now: options.now,
     })
     this.#ended = new Promise((resolve) => {
-      this.#end = resolve
+      this.#resolveExit = resolve
     })
   }
 
-  /** Resolves with the exit code when the person, or a signal, has left. */
+  /** Resolves with the exit code when the user quits or a signal arrives. */
   run(): Promise<number> {
-    this.#stage.open()
+    this.#host.open()
     return this.#ended
   }
 
-  /** Where it was left. Nanoseconds. */
   get cursorNs(): number {
     return this.#state.cursorNs
   }
 
-  /** There is nothing here that could be lost: once is enough. */
+  /** A single ctrl-c quits, because a replay has no state to lose. */
   interrupt(): void {
     this.leave(130)
   }
@@ -80,29 +78,29 @@ export class ReplayScreen {
   leave(code: number): void {
     if (this.#leaving) return
     this.#leaving = true
-    this.#still()
+    this.#stopTimer()
     try {
-      this.#stage.close()
+      this.#host.close()
     } finally {
-      this.#end(code)
+      this.#resolveExit(code)
     }
   }
 
-  /** This process was stopped and goes on. */
+  /** Called on SIGCONT. */
   resume(): void {
-    this.#stage.resume()
+    this.#host.resume()
   }
 
-  #apply(keys: readonly Key[]): void {
+  #handleKeys(keys: readonly Key[]): void {
     for (const key of keys) {
       if (this.#leaving) return
-      this.#state = reduceTransport(this.#state, key, this.#world())
-      this.#perform()
+      this.#state = reducePlayback(this.#state, key, this.#keyContext())
+      this.#performAction()
     }
-    if (keys.length > 0) this.#stage.schedule()
+    if (keys.length > 0) this.#host.scheduleDraw()
   }
 
-  #perform(): void {
+  #performAction(): void {
     switch (this.#state.wish) {
       case 'none':
         break
@@ -113,18 +111,18 @@ export class ReplayScreen {
         this.interrupt()
         break
       case 'redraw':
-        this.#stage.forget()
+        this.#host.invalidate()
         break
       case 'suspend':
-        this.#still()
-        this.#stage.suspend()
+        this.#stopTimer()
+        this.#host.suspend()
         break
     }
   }
 
-  #world(): TransportWorld {
+  #keyContext(): PlaybackContext {
     const { recording, style } = this.#options
-    const layout = this.#stage.frame?.layout
+    const layout = this.#host.frame?.layout
     const rows = this.#state.screen.view === '1' ? layout?.transcript.rows : layout?.view.rows
     return {
       endNs: recording.end.nowNs,
@@ -136,10 +134,10 @@ export class ReplayScreen {
         digits: ['1', ...this.#views.map(({ digit }) => digit)],
         ghost: null,
         page: Math.max(1, (rows ?? 0) - 2),
-        reach: (state) =>
+        scrollRange: (state) =>
           layout === undefined
             ? { begins: 'top', extent: 0 }
-            : reachOf({ ...this.#model(), nowMs: this.#state.cursorNs / 1e6 }, state, layout, style),
+            : scrollRangeOf({ ...this.#model(), nowMs: this.#state.cursorNs / 1e6 }, state, layout, style),
       },
     }
   }
@@ -148,32 +146,31 @@ export class ReplayScreen {
     const { recording } = this.#options
     const { scene, end, landmarks } = recording
     if (this.#items?.scene.events !== scene.events || this.#items.scene.commands !== scene.commands)
-      this.#items = { scene, items: recordedItems(scene) }
-    const run = { endNs: end.nowNs, ribbon: withoutStart(end), landmarks }
+      this.#items = { scene, items: recordedTranscript(scene) }
+    const run = { endNs: end.nowNs, ribbon: withoutStartup(end), landmarks }
     return { scene, items: this.#items.items, state: this.#state, run, views: this.#views }
   }
 
-  /** No time goes by until the next frame. */
-  #still(): void {
+  #stopTimer(): void {
     clearTimeout(this.#timer ?? undefined)
     this.#timer = null
   }
 
-  /** The clock goes only while it plays. */
-  #goOn(): void {
+  /** Schedules the next playback tick, unless playback is paused. */
+  #scheduleTick(): void {
     if (!this.#state.playing || this.#timer !== null || this.#leaving) return
     this.#tickedMs = this.#options.now()
     this.#timer = setTimeout(() => {
       this.#timer = null
       const nowMs = this.#options.now()
-      this.#state = advance(this.#state, nowMs - this.#tickedMs, this.#options.recording.end.nowNs)
-      this.#stage.schedule()
-    }, PLAY_MS)
+      this.#state = advancePlayback(this.#state, nowMs - this.#tickedMs, this.#options.recording.end.nowNs)
+      this.#host.scheduleDraw()
+    }, FRAME_INTERVAL_MS)
   }
 
-  #frameOf(size: Size): Frame {
+  #frameOf(size: TerminalSize): ScreenFrame {
     this.#options.recording.seek(this.#state.cursorNs)
-    this.#goOn()
+    this.#scheduleTick()
     return replayFrame(this.#model(), size, this.#options.style)
   }
 }

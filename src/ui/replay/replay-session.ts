@@ -1,8 +1,8 @@
-/** A recorded run on the real terminal: signals, and a terminal that is restored on every way out. */
+/** Runs the replay viewer on a real terminal, handles signals, and restores the terminal on every exit path. */
 import type { ReadStream, WriteStream } from 'node:tty'
-import type { Look } from '../look.ts'
+import type { TerminalTheme } from '../look.ts'
 import { views } from '../screen/views/index.ts'
-import { onTheWayOut } from '../session.ts'
+import { installTerminalExitHandlers } from '../session.ts'
 import { TtyTerminal } from '../terminal.ts'
 import type { Recording } from './recording.ts'
 import { ReplayScreen } from './replay-screen.ts'
@@ -12,17 +12,17 @@ export interface ReplaySessionOptions {
   readonly output: WriteStream
   readonly recording: Recording
   readonly atNs: number
-  readonly look: Look
+  readonly look: TerminalTheme
   readonly notice: string | null
 }
 
-/** Runs until the person leaves. Answers the exit code and where the cursor was; throws what reading the recording threw. */
+/** Runs until the user quits, and returns the exit code and the final cursor position. Rethrows read errors. */
 export async function runReplay(options: ReplaySessionOptions): Promise<{ readonly code: number; readonly cursorNs: number }> {
   const { look } = options
   const terminal = new TtyTerminal(options.input, options.output, look)
-  const failed: unknown[] = []
+  const errors: unknown[] = []
   const fail = (error: unknown): void => {
-    failed.push(error)
+    errors.push(error)
     screen.leave(1)
   }
   const screen = new ReplayScreen(terminal, {
@@ -34,14 +34,14 @@ export async function runReplay(options: ReplaySessionOptions): Promise<{ readon
     failed: fail,
     now: () => performance.now(),
   })
-  const detach = onTheWayOut(screen, terminal, fail)
+  const detach = installTerminalExitHandlers(screen, terminal, fail)
   try {
     const code = await screen.run()
-    if (failed.length > 0) throw failed[0]
+    if (errors.length > 0) throw errors[0]
     return { code, cursorNs: screen.cursorNs }
   } finally {
     terminal.stop()
-    await terminal.settle()
+    await terminal.drainInput()
     detach()
   }
 }

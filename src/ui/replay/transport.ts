@@ -1,163 +1,163 @@
-/** What keys do to a recorded run: a pure reducer, one key after another. Time belongs to the arrow keys here, so nothing is typed. */
+/** The replay's playback state and its key bindings, as a pure reducer. A replay has no prompt, so the arrow keys move through time. */
 import type { Key } from '../keys.ts'
-import { reduceScreen, type ScreenState, startScreen, type World } from '../screen/screen-state.ts'
-import { beforeItBroke, type Landmark, type LandmarkKind, lastBefore, nextAfter } from './landmarks.ts'
+import { initialScreenState, type KeyContext, reduceScreen, type ScreenState } from '../screen/screen-state.ts'
+import { type Landmark, type LandmarkKind, nextLandmark, previousLandmark, timeBeforeFirstFailure } from './landmarks.ts'
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4, 8, 16] as const
-const AS_IT_WAS = SPEEDS.indexOf(1)
-/** A small step. */
+const REAL_TIME_INDEX = SPEEDS.indexOf(1)
+/** The fine step of the `,` and `.` keys. */
 const STEP_NS = 100_000_000
-const LAB = '1'
-/** The digit that is no digit: help stands where a view does. */
-export const HELP = '?'
+const LAB_VIEW = '1'
+/** The help view's key, used in place of a view digit. */
+export const HELP_VIEW = '?'
 
-export interface TransportState {
-  /** View, filter and scrolling, as the lab's own screen has them. */
+export interface PlaybackState {
+  /** View, filter and scroll state, shared with the live screen. */
   readonly screen: ScreenState
   readonly cursorNs: number
   readonly playing: boolean
-  /** Of `SPEEDS`. */
+  /** Index into `SPEEDS`. */
   readonly speed: number
-  /** What has to happen outside. */
+  /** The side effect that the caller must perform. */
   readonly wish: 'none' | 'leave' | 'interrupt' | 'suspend' | 'redraw'
 }
 
-export interface Recorded {
+export interface RunBounds {
   readonly endNs: number
   readonly landmarks: readonly Landmark[]
 }
 
-export interface TransportWorld extends Recorded {
-  readonly screen: World
+export interface PlaybackContext extends RunBounds {
+  readonly screen: KeyContext
 }
 
-export function startTransport(cursorNs: number): TransportState {
-  return { screen: startScreen([]), cursorNs, playing: false, speed: AS_IT_WAS, wish: 'none' }
+export function initialPlaybackState(cursorNs: number): PlaybackState {
+  return { screen: initialScreenState([]), cursorNs, playing: false, speed: REAL_TIME_INDEX, wish: 'none' }
 }
 
-export function speedOf({ speed }: Pick<TransportState, 'speed'>): number {
+export function speedOf({ speed }: Pick<PlaybackState, 'speed'>): number {
   return SPEEDS[speed] ?? 1
 }
 
-/** Time goes by while it plays; at the end it stands. */
-export function advance(state: TransportState, elapsedMs: number, endNs: number): TransportState {
+/** Advances the cursor during playback, and pauses at the end of the run. */
+export function advancePlayback(state: PlaybackState, elapsedMs: number, endNs: number): PlaybackState {
   if (!state.playing) return state
   const cursorNs = Math.min(endNs, state.cursorNs + elapsedMs * 1e6 * speedOf(state))
   return { ...state, cursorNs, playing: cursorNs < endNs }
 }
 
-export function reduceTransport(before: TransportState, key: Key, world: TransportWorld): TransportState {
-  const state: TransportState = { ...before, wish: 'none', screen: { ...before.screen, hint: null } }
+export function reducePlayback(before: PlaybackState, key: Key, context: PlaybackContext): PlaybackState {
+  const state: PlaybackState = { ...before, wish: 'none', screen: { ...before.screen, hint: null } }
   if (key.type === 'paste') return state
-  const wish = key.type === 'key' ? wishes.get(key.name) : undefined
+  const wish = key.type === 'key' ? ACTIONS_BY_KEY.get(key.name) : undefined
   if (wish !== undefined) return { ...state, wish }
-  // The line of the filter and scrolling are the screen's own.
+  // Filter editing and scrolling are delegated to the live screen's reducer.
   if (state.screen.focus === 'filter' || (key.type === 'key' && ['pageup', 'pagedown'].includes(key.name)))
-    return { ...state, screen: reduceScreen(state.screen, key, world.screen) }
-  if (key.type === 'key') return named(state, key.name, world)
-  let now = state
+    return { ...state, screen: reduceScreen(state.screen, key, context.screen) }
+  if (key.type === 'key') return handleNamedKey(state, key.name, context)
+  let current = state
   for (const [at, char] of [...key.text].entries()) {
-    // Behind a `/` the rest of the burst belongs to the filter.
-    if (now.screen.focus === 'filter') return reduceTransport(now, { type: 'text', text: [...key.text].slice(at).join('') }, world)
-    now = letter(now, char, world)
+    // After a `/`, the rest of the burst is filter text.
+    if (current.screen.focus === 'filter') return reducePlayback(current, { type: 'text', text: [...key.text].slice(at).join('') }, context)
+    current = handleCharacter(current, char, context)
   }
-  return now
+  return current
 }
 
-const wishes: ReadonlyMap<string, TransportState['wish']> = new Map([
+const ACTIONS_BY_KEY: ReadonlyMap<string, PlaybackState['wish']> = new Map([
   ['ctrl-c', 'interrupt'],
   ['ctrl-d', 'leave'],
   ['ctrl-z', 'suspend'],
   ['ctrl-l', 'redraw'],
 ])
 
-function named(state: TransportState, name: string, world: TransportWorld): TransportState {
+function handleNamedKey(state: PlaybackState, name: string, context: PlaybackContext): PlaybackState {
   switch (name) {
     case 'right':
-      return forward(state, world)
+      return jumpForward(state, context)
     case 'left':
-      return back(state, world)
+      return jumpBack(state, context)
     case 'ctrl-right':
     case 'alt-right':
-      return moved(state, state.cursorNs + STEP_NS, world)
+      return seekTo(state, state.cursorNs + STEP_NS, context)
     case 'ctrl-left':
     case 'alt-left':
-      return moved(state, state.cursorNs - STEP_NS, world)
+      return seekTo(state, state.cursorNs - STEP_NS, context)
     case 'up':
       return { ...state, speed: Math.min(SPEEDS.length - 1, state.speed + 1) }
     case 'down':
       return { ...state, speed: Math.max(0, state.speed - 1) }
     case 'home':
-      return moved(state, 0, world)
+      return seekTo(state, 0, context)
     case 'end':
-      return moved(state, world.endNs, world)
+      return seekTo(state, context.endNs, context)
     case 'escape':
-      return state.screen.view === LAB ? { ...state, wish: 'leave' } : seen(state, LAB)
+      return state.screen.view === LAB_VIEW ? { ...state, wish: 'leave' } : showView(state, LAB_VIEW)
     default:
       return state
   }
 }
 
-const TROUBLE: readonly LandmarkKind[] = ['fault', 'failure']
+const FAULT_KINDS: readonly LandmarkKind[] = ['fault', 'failure']
 
-function letter(state: TransportState, char: string, world: TransportWorld): TransportState {
-  if (world.screen.digits.includes(char)) return seen(state, char === HELP && state.screen.view === HELP ? LAB : char)
+function handleCharacter(state: PlaybackState, char: string, context: PlaybackContext): PlaybackState {
+  if (context.screen.digits.includes(char)) return showView(state, char === HELP_VIEW && state.screen.view === HELP_VIEW ? LAB_VIEW : char)
   switch (char) {
     case ' ':
-      return playOrPause(state, world)
+      return playOrPause(state, context)
     case '.':
-      return moved(state, state.cursorNs + STEP_NS, world)
+      return seekTo(state, state.cursorNs + STEP_NS, context)
     case ',':
-      return moved(state, state.cursorNs - STEP_NS, world)
+      return seekTo(state, state.cursorNs - STEP_NS, context)
     case 'n':
-      return forward(state, world, TROUBLE)
+      return jumpForward(state, context, FAULT_KINDS)
     case 'p':
-      return back(state, world, TROUBLE)
+      return jumpBack(state, context, FAULT_KINDS)
     case 'b':
-      return toBreak(state, world)
+      return jumpToFirstFailure(state, context)
     case '/':
       return { ...state, screen: { ...state.screen, focus: 'filter' } }
     case 'q':
       return { ...state, wish: 'leave' }
     default:
-      return hinted(state, `${char} does nothing here; ? says which keys do`)
+      return withHint(state, `${char} does nothing here; ? says which keys do`)
   }
 }
 
-/** Whoever looks at one moment wants it to stay. */
-function moved(state: TransportState, ns: number, { endNs }: Recorded): TransportState {
+/** Moves the cursor and pauses playback. */
+function seekTo(state: PlaybackState, ns: number, { endNs }: RunBounds): PlaybackState {
   return { ...state, cursorNs: Math.max(0, Math.min(endNs, ns)), playing: false }
 }
 
-function forward(state: TransportState, world: Recorded, kinds?: readonly LandmarkKind[]): TransportState {
-  const next = nextAfter(world.landmarks, state.cursorNs, kinds)
-  if (next !== null) return moved(state, next.atNs, world)
-  return kinds === undefined ? moved(state, world.endNs, world) : hinted(state, 'no fault or failure after this')
+function jumpForward(state: PlaybackState, context: RunBounds, kinds?: readonly LandmarkKind[]): PlaybackState {
+  const next = nextLandmark(context.landmarks, state.cursorNs, kinds)
+  if (next !== null) return seekTo(state, next.atNs, context)
+  return kinds === undefined ? seekTo(state, context.endNs, context) : withHint(state, 'no fault or failure after this')
 }
 
-function back(state: TransportState, world: Recorded, kinds?: readonly LandmarkKind[]): TransportState {
-  const last = lastBefore(world.landmarks, state.cursorNs, kinds)
-  if (last !== null) return moved(state, last.atNs, world)
-  return kinds === undefined ? moved(state, 0, world) : hinted(state, 'no fault or failure before this')
+function jumpBack(state: PlaybackState, context: RunBounds, kinds?: readonly LandmarkKind[]): PlaybackState {
+  const last = previousLandmark(context.landmarks, state.cursorNs, kinds)
+  if (last !== null) return seekTo(state, last.atNs, context)
+  return kinds === undefined ? seekTo(state, 0, context) : withHint(state, 'no fault or failure before this')
 }
 
-function toBreak(state: TransportState, world: Recorded): TransportState {
-  const ns = beforeItBroke(world.landmarks)
+function jumpToFirstFailure(state: PlaybackState, context: RunBounds): PlaybackState {
+  const ns = timeBeforeFirstFailure(context.landmarks)
   return ns === null
-    ? hinted(state, 'nothing broke in this run: no failed expectation, broken rule or invalid check')
-    : moved(state, ns, world)
+    ? withHint(state, 'nothing broke in this run: no failed expectation, broken rule or invalid check')
+    : seekTo(state, ns, context)
 }
 
-/** From the end it begins again. */
-function playOrPause(state: TransportState, { endNs }: Recorded): TransportState {
+/** Playing from the end restarts at the beginning. */
+function playOrPause(state: PlaybackState, { endNs }: RunBounds): PlaybackState {
   if (state.playing) return { ...state, playing: false }
   return { ...state, playing: true, cursorNs: state.cursorNs >= endNs ? 0 : state.cursorNs }
 }
 
-function seen(state: TransportState, view: string): TransportState {
+function showView(state: PlaybackState, view: string): PlaybackState {
   return { ...state, screen: { ...state.screen, view } }
 }
 
-function hinted(state: TransportState, text: string): TransportState {
+function withHint(state: PlaybackState, text: string): PlaybackState {
   return { ...state, screen: { ...state.screen, hint: { text, tone: 'dim' } } }
 }

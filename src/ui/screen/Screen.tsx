@@ -1,47 +1,49 @@
-/** The screen as panes. Each is memoised on its slice of the picture, so that a keystroke draws no charts and a sample draws no transcript. */
+/**
+ * The React component tree of the screen. Panes are memoised on their slice of the scene, so that a keystroke does not redraw the charts.
+ */
 import { Box, Text } from 'ink'
 import { memo } from 'react'
-import { withoutStart } from '../../stream/ribbon.ts'
+import { withoutStartup } from '../../stream/ribbon.ts'
 import type { Scene } from '../../stream/scene.ts'
-import { fitRow, type Row, renderRow, type Style, span } from '../style.ts'
-import type { Layout } from './layout.ts'
+import { fitRow, renderRow, type Style, type StyledRow, span } from '../style.ts'
+import type { ScreenLayout } from './layout.ts'
 import { headerRows } from './panes/header.ts'
 import { type HelpInput, helpRows } from './panes/help-rows.ts'
 import { nodeRows } from './panes/nodes.ts'
-import { ribbonRows } from './panes/ribbon.ts'
-import { sideRows } from './panes/side.ts'
-import type { Together } from './panes/side-words.ts'
-import { togetherRows } from './panes/together.ts'
+import { healthTimelineRows } from './panes/ribbon.ts'
+import { sidebarRows } from './panes/side.ts'
+import type { TopologyScene } from './panes/side-words.ts'
+import { topologyRows } from './panes/together.ts'
 import { type ScreenState, viewState } from './screen-state.ts'
-import { sign } from './signs.ts'
+import { glyphFor } from './signs.ts'
 import type { Area, BodyView } from './types.ts'
 
 export interface ScreenProps {
   readonly scene: Scene
   readonly state: ScreenState
-  readonly layout: Layout
+  readonly layout: ScreenLayout
   readonly style: Style
   readonly views: readonly BodyView[]
   readonly heldSeconds: number | null
   readonly dashboard: string | null
-  /** The key that shows nodes without a row. */
+  /** The key hint for reaching nodes that do not fit in the table. */
   readonly moreNodesBy: string
   readonly banner: readonly string[]
-  readonly transcript: readonly Row[]
-  /** Its newest rows, below a view. */
-  readonly tail: readonly Row[]
-  readonly guide: readonly Row[]
-  /** Of the whole screen. */
+  readonly transcript: readonly StyledRow[]
+  /** The newest transcript rows, shown below a view. */
+  readonly tail: readonly StyledRow[]
+  readonly guide: readonly StyledRow[]
+  /** Width of the whole screen. */
   readonly columns: number
-  /** Below the body, exactly as many as the layout has. */
-  readonly bottom: readonly Row[]
+  /** The rows below the body; exactly as many as `layout.bottom` has. */
+  readonly bottom: readonly StyledRow[]
 }
 
 export function Screen(props: ScreenProps) {
   const { layout, style, guide, bottom, columns } = props
   const lab = (
     <Box flexDirection="column" width={layout.columns}>
-      <Lab {...props} />
+      <LabPanes {...props} />
     </Box>
   )
   const rows = (layout.guide?.rows ?? 0) + (layout.beside ? 0 : layout.header + layout.body.rows)
@@ -52,7 +54,7 @@ export function Screen(props: ScreenProps) {
       ) : (
         <Box flexDirection={layout.beside ? 'row' : 'column'} height={rows}>
           <Rows rows={guide} area={layout.guide} style={style} />
-          {layout.beside && <Edge rows={layout.guide.rows} style={style} />}
+          {layout.beside && <VerticalRule rows={layout.guide.rows} style={style} />}
           {lab}
         </Box>
       )}
@@ -61,7 +63,7 @@ export function Screen(props: ScreenProps) {
   )
 }
 
-function Lab({ scene, state, layout, style, views, heldSeconds, dashboard, moreNodesBy, banner, transcript, tail }: ScreenProps) {
+function LabPanes({ scene, state, layout, style, views, heldSeconds, dashboard, moreNodesBy, banner, transcript, tail }: ScreenProps) {
   const view = views.find(({ digit }) => digit === state.view)
   const { columns } = layout
   return (
@@ -81,16 +83,16 @@ function Lab({ scene, state, layout, style, views, heldSeconds, dashboard, moreN
         <>
           <Rows rows={view.rows(scene, viewState(state), layout.view, style)} area={layout.view} style={style} />
           {layout.tail.rows > 0 && <Rule columns={columns} style={style} />}
-          <Rows rows={atBottom(tail, layout.tail)} area={layout.tail} style={style} />
+          <Rows rows={alignBottom(tail, layout.tail)} area={layout.tail} style={style} />
         </>
       ) : (
         <>
           {layout.gaps > 1 && <Rule columns={columns} style={style} />}
-          {layout.picture > 0 && <Picture {...togetherIn(scene)} area={{ columns, rows: layout.picture }} style={style} />}
-          <Nodes
+          {layout.picture > 0 && <Topology {...topologySlice(scene)} area={{ columns, rows: layout.picture }} style={style} />}
+          <NodeTable
             nodes={scene.nodes}
             ring={scene.ring}
-            flashNs={flashOf(scene)}
+            flashNs={flashClockNs(scene)}
             chosen={state.focus === 'nodes' ? state.node : null}
             moreBy={moreNodesBy}
             area={{ columns, rows: layout.nodes }}
@@ -98,23 +100,23 @@ function Lab({ scene, state, layout, style, views, heldSeconds, dashboard, moreN
           />
           {layout.gaps > 1 && <Rule columns={columns} style={style} />}
           <Rows
-            rows={layout.ribbon === 0 ? [] : ribbonRows({ ...scene, ribbon: withoutStart(scene) }, columns, style)}
+            rows={layout.ribbon === 0 ? [] : healthTimelineRows({ ...scene, ribbon: withoutStartup(scene) }, columns, style)}
             area={{ columns, rows: layout.ribbon }}
             style={style}
           />
           {layout.gaps > 0 && <Rule columns={columns} style={style} />}
           <Rows
-            rows={layout.banner === 0 ? [] : banner.map((line): Row => [span(` ${line}`, 'accent')])}
+            rows={layout.banner === 0 ? [] : banner.map((line): StyledRow => [span(` ${line}`, 'accent')])}
             area={{ columns, rows: layout.banner }}
             style={style}
           />
           <Box>
-            <Rows rows={atBottom(transcript, layout.transcript)} area={layout.transcript} style={style} />
+            <Rows rows={alignBottom(transcript, layout.transcript)} area={layout.transcript} style={style} />
             {layout.side !== null && (
               <>
-                <Edge rows={layout.side.rows} style={style} />
-                <Side
-                  {...togetherIn(scene)}
+                <VerticalRule rows={layout.side.rows} style={style} />
+                <Sidebar
+                  {...topologySlice(scene)}
                   tempo={scene.tempo}
                   faults={scene.faults}
                   invariants={scene.invariants}
@@ -130,17 +132,17 @@ function Lab({ scene, state, layout, style, views, heldSeconds, dashboard, moreN
   )
 }
 
-/** The newest row stands right above the prompt, and older ones above it. */
-function atBottom(rows: readonly Row[], area: Area): readonly Row[] {
-  return [...Array.from({ length: Math.max(0, area.rows - rows.length) }, (): Row => []), ...rows]
+/** Pads at the top, so that the newest row is directly above the prompt. */
+function alignBottom(rows: readonly StyledRow[], area: Area): readonly StyledRow[] {
+  return [...Array.from({ length: Math.max(0, area.rows - rows.length) }, (): StyledRow => []), ...rows]
 }
 
-/** Time matters to the node rows only while an overwritten entry is shown. */
-function flashOf({ nodes, nowNs }: Scene): number {
+/** Returns 0 unless an overwritten log entry is highlighted, so that time alone does not re-render the node table. */
+function flashClockNs({ nodes, nowNs }: Scene): number {
   return nodes.some(({ overwritten }) => overwritten !== null) ? nowNs : 0
 }
 
-interface NodesProps extends Pick<Scene, 'nodes' | 'ring'> {
+interface NodeTableProps extends Pick<Scene, 'nodes' | 'ring'> {
   readonly flashNs: number
   readonly chosen: string | null
   readonly moreBy: string
@@ -150,8 +152,8 @@ interface NodesProps extends Pick<Scene, 'nodes' | 'ring'> {
 
 const sameArea = (a: Area, b: Area): boolean => a.columns === b.columns && a.rows === b.rows
 
-const Nodes = memo(
-  function Nodes({ nodes, ring, flashNs, chosen, moreBy, area, style }: NodesProps) {
+const NodeTable = memo(
+  function NodeTable({ nodes, ring, flashNs, chosen, moreBy, area, style }: NodeTableProps) {
     return <Rows rows={nodeRows({ scene: { nodes, ring, nowNs: flashNs }, chosen, moreBy }, area, style)} area={area} style={style} />
   },
   (a, b) =>
@@ -164,11 +166,11 @@ const Nodes = memo(
     sameArea(a.area, b.area),
 )
 
-function togetherIn({ nodes, bent, copies, answering, settling, facts, predicted, led }: Scene): Together {
+function topologySlice({ nodes, bent, copies, answering, settling, facts, predicted, led }: Scene): TopologyScene {
   return { nodes, bent, copies, answering, settling, facts, predicted, led }
 }
 
-function sameTogether(a: Together, b: Together): boolean {
+function sameTopology(a: TopologyScene, b: TopologyScene): boolean {
   return (
     a.nodes === b.nodes &&
     a.bent === b.bent &&
@@ -181,29 +183,29 @@ function sameTogether(a: Together, b: Together): boolean {
   )
 }
 
-interface PictureProps extends Together {
+interface TopologyProps extends TopologyScene {
   readonly area: Area
   readonly style: Style
 }
 
-const Picture = memo(
-  function Picture({ area, style, ...scene }: PictureProps) {
-    return <Rows rows={togetherRows(scene, area, style)} area={area} style={style} />
+const Topology = memo(
+  function Topology({ area, style, ...scene }: TopologyProps) {
+    return <Rows rows={topologyRows(scene, area, style)} area={area} style={style} />
   },
-  (a, b) => sameTogether(a, b) && a.style === b.style && sameArea(a.area, b.area),
+  (a, b) => sameTopology(a, b) && a.style === b.style && sameArea(a.area, b.area),
 )
 
-interface SideProps extends Together, Pick<Scene, 'tempo' | 'faults' | 'invariants'> {
+interface SidebarProps extends TopologyScene, Pick<Scene, 'tempo' | 'faults' | 'invariants'> {
   readonly area: Area
   readonly style: Style
 }
 
-const Side = memo(
-  function Side({ area, style, ...scene }: SideProps) {
-    return <Rows rows={sideRows(scene, area, style)} area={area} style={style} />
+const Sidebar = memo(
+  function Sidebar({ area, style, ...scene }: SidebarProps) {
+    return <Rows rows={sidebarRows(scene, area, style)} area={area} style={style} />
   },
   (a, b) =>
-    sameTogether(a, b) &&
+    sameTopology(a, b) &&
     a.tempo === b.tempo &&
     a.faults === b.faults &&
     a.invariants === b.invariants &&
@@ -221,37 +223,37 @@ const Help = memo(function Help({ area, style, ...input }: HelpProps) {
 })
 
 const Rule = memo(function Rule({ columns, style }: { columns: number; style: Style }) {
-  return <Line text={renderRow([span(sign('rule', style).repeat(columns), 'dim')], style)} />
+  return <Line text={renderRow([span(glyphFor('rule', style).repeat(columns), 'dim')], style)} />
 })
 
-const Edge = memo(function Edge({ rows, style }: { rows: number; style: Style }) {
+const VerticalRule = memo(function VerticalRule({ rows, style }: { rows: number; style: Style }) {
   return (
     <Rows
-      rows={Array.from({ length: rows }, (): Row => [span(style.ascii ? ' | ' : ' │ ', 'dim')])}
+      rows={Array.from({ length: rows }, (): StyledRow => [span(style.ascii ? ' | ' : ' │ ', 'dim')])}
       area={{ columns: 3, rows }}
       style={style}
     />
   )
 })
 
-/** Rows at their full height, whatever is in them: what stands below never jumps. */
-function Rows({ rows, area, style }: { rows: readonly Row[]; area: Area; style: Style }) {
+/** Always fills the whole area, so that the panes below do not move. */
+function Rows({ rows, area, style }: { rows: readonly StyledRow[]; area: Area; style: Style }) {
   if (area.rows <= 0 || area.columns <= 0) return null
   return (
     <Box flexDirection="column" width={area.columns} height={area.rows} flexShrink={0}>
-      {inPlaces(rows, area, style).map(({ place, text }) => (
+      {renderLines(rows, area, style).map(({ place, text }) => (
         <Line key={place} text={text} />
       ))}
     </Box>
   )
 }
 
-/** Rows have no name but their place. */
-function inPlaces(rows: readonly Row[], area: Area, style: Style): readonly { readonly place: number; readonly text: string }[] {
+/** Renders one line per row of the area. The index serves as the React key. */
+function renderLines(rows: readonly StyledRow[], area: Area, style: Style): readonly { readonly place: number; readonly text: string }[] {
   return Array.from({ length: area.rows }, (_, place) => ({ place, text: renderRow(fitRow(rows[place] ?? [], area.columns), style) }))
 }
 
-/** An empty text has no height for Ink. */
+/** Renders an empty line as a space, because Ink gives empty text no height. */
 const Line = memo(function Line({ text }: { text: string }) {
   return <Text wrap="truncate">{text === '' ? ' ' : text}</Text>
 })

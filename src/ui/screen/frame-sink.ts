@@ -1,48 +1,48 @@
 /**
- * What Ink takes for its terminal. Ink hands over whole frames; only the rows that differ go out, each at its absolute place, so that nothing is
- * ever cleared or scrolled. The cursor is placed from state: Ink trims blanks, so its text cannot say where the cursor is.
+ * The output stream given to Ink. It diffs each frame against the previous one and writes only the changed rows at absolute positions, so
+ * the screen never clears or scrolls. The cursor is set separately, because Ink trims trailing spaces.
  */
 import { EventEmitter } from 'node:events'
-import type { Size } from '../terminal.ts'
+import type { TerminalSize } from '../terminal.ts'
 
-/** Between two paints: faster than eyes, slower than a storm of events. */
+/** Minimum interval between paints (about 30 per second). */
 export const PAINT_MS = 33
 
-const BEGIN = '\x1b[?2026h'
-const END = '\x1b[?2026l'
+const BEGIN_SYNC = '\x1b[?2026h'
+const END_SYNC = '\x1b[?2026l'
 const ERASE_LINE = '\x1b[K'
 const ERASE_BELOW = '\x1b[J'
 const CURSOR_ON = '\x1b[?25h'
 const CURSOR_OFF = '\x1b[?25l'
 
-export interface CursorPlace {
+export interface CursorPosition {
   readonly row: number
   readonly column: number
 }
 
-export interface SinkPort {
-  readonly size: Size
+export interface FrameSinkPort {
+  readonly size: TerminalSize
   write(text: string): void
-  /** False while what was written before has not left yet: a slow line gets fewer frames, never old ones. */
+  /** False while earlier output is still buffered. A slow connection then gets fewer frames, never stale ones. */
   readonly ready: boolean
   /** Monotonic milliseconds. */
   now(): number
 }
 
 export class FrameSink extends EventEmitter {
-  /** Or Ink would write cursor codes of its own. */
+  /** Must be false, or Ink would write its own cursor sequences. */
   readonly isTTY = false
-  readonly #port: SinkPort
+  readonly #port: FrameSinkPort
   #next: readonly string[] = []
-  /** What the screen shows, by row; null: nobody knows. */
+  /** The rows currently on screen; null if unknown. */
   #shown: readonly string[] | null = null
-  #cursor: CursorPlace | null = null
+  #cursor: CursorPosition | null = null
   #cursorShown: string | null = null
   #paintedMs = Number.NEGATIVE_INFINITY
   #timer: NodeJS.Timeout | null = null
   #closed = false
 
-  constructor(port: SinkPort) {
+  constructor(port: FrameSinkPort) {
     super()
     this.#port = port
   }
@@ -55,27 +55,27 @@ export class FrameSink extends EventEmitter {
     return this.#port.size.rows
   }
 
-  /** A whole frame, as Ink's debug mode writes it. */
+  /** Accepts a whole frame, as written by Ink's debug mode. */
   write(frame: string): boolean {
     this.#next = frame.split('\n')
     this.#schedule()
     return true
   }
 
-  /** Null hides it. */
-  place(cursor: CursorPlace | null): void {
+  /** Null hides the cursor. */
+  setCursor(cursor: CursorPosition | null): void {
     this.#cursor = cursor
     this.#schedule()
   }
 
-  /** Another program wrote on the screen, or it has another size: every row goes out again. */
-  forget(): void {
+  /** Forces a full repaint, after a resize or after another program has written to the screen. */
+  invalidate(): void {
     this.#shown = null
     this.#cursorShown = null
     this.#schedule()
   }
 
-  /** Paints now what waits, if anything does. */
+  /** Paints the pending frame immediately, if there is one. */
   flush(): void {
     if (this.#timer === null) return
     clearTimeout(this.#timer)
@@ -83,7 +83,7 @@ export class FrameSink extends EventEmitter {
     this.#paint()
   }
 
-  /** A terminal that takes nothing now gets no last frame: what puts it in order comes sooner. */
+  /** Skips the last frame if the terminal is backed up, so that it is restored sooner. */
   close(): void {
     if (this.#port.ready) this.flush()
     clearTimeout(this.#timer ?? undefined)
@@ -108,16 +108,16 @@ export class FrameSink extends EventEmitter {
     const { columns, rows } = this.#port.size
     const frame = this.#next.slice(0, rows)
     const body = this.#shown === null ? everyRow(frame, rows) : changedRows(this.#shown, frame)
-    const cursor = placed(this.#cursor, columns, rows)
+    const cursor = cursorSequence(this.#cursor, columns, rows)
     this.#shown = frame
     if (body === '' && cursor === this.#cursorShown) return
     this.#cursorShown = cursor
-    // Hidden while it travels, or it would be seen wherever a row ends.
-    this.#port.write(`${BEGIN}${body === '' ? '' : CURSOR_OFF}${body}${cursor}${END}`)
+    // Hide the cursor while painting, or it would flicker at the end of each row.
+    this.#port.write(`${BEGIN_SYNC}${body === '' ? '' : CURSOR_OFF}${body}${cursor}${END_SYNC}`)
   }
 }
 
-/** Erased to its end before it is written: behind a row as wide as the screen the cursor stands on the last cell, which an erase would take. */
+/** Erases the line before writing it. Erasing afterwards would remove the last cell of a full-width row. */
 function rowAt(at: number, text: string): string {
   return `\x1b[${at + 1};1H${ERASE_LINE}${text}`
 }
@@ -136,7 +136,7 @@ function changedRows(before: readonly string[], after: readonly string[]): strin
   return bytes
 }
 
-function placed(cursor: CursorPlace | null, columns: number, rows: number): string {
+function cursorSequence(cursor: CursorPosition | null, columns: number, rows: number): string {
   if (cursor === null) return CURSOR_OFF
   return `\x1b[${Math.min(rows, cursor.row + 1)};${Math.min(columns, cursor.column + 1)}H${CURSOR_ON}`
 }

@@ -1,27 +1,30 @@
 /**
- * How the cluster is, in the first words of a screen. What was just broken is observed a moment later: until then, why all was well would contradict
- * the nodes below, so what the faults mean takes its place.
+ * The health badge and its reason. Observed health lags behind a new fault, so until it catches up the reason comes from the predicted
+ * health, to agree with the node table.
  */
 import type { HealthState, PredictedHealth } from '../../modes/mode.ts'
-import { type Row, type Style, span } from '../style.ts'
-import { healthBadges, sign } from './signs.ts'
+import { type Style, type StyledRow, span } from '../style.ts'
+import { glyphFor, healthBadges } from './signs.ts'
 
-/** By then an outage is observed. What still answers after it does so in spite of the faults. */
-const SEEN_NS = 3_000_000_000
+/** An outage is observed within this time. A cluster that still responds after it has survived the faults. */
+const DETECTION_DELAY_NS = 3_000_000_000
 
-export interface HealthSeen {
+export interface HealthBadgeInput {
   readonly observed: { readonly state: HealthState; readonly why: string }
   readonly predicted: Pick<PredictedHealth, 'state' | 'uncertain' | 'why'> | null
-  /** Since something was broken or mended; in a young run, since it began. */
+  /** Time since the last fault or repair, or since the start of the run. */
   readonly sinceChangeNs: number
 }
 
-/** `row`: what stands before the reason. */
-export function healthHead({ observed, predicted, sinceChangeNs }: HealthSeen, style: Style): { readonly row: Row; readonly why: string } {
+/** Returns the badge as `row`, and the reason to print after it as `why`. */
+export function healthBadge(
+  { observed, predicted, sinceChangeNs }: HealthBadgeInput,
+  style: Style,
+): { readonly row: StyledRow; readonly why: string } {
   const { state, why } = observed
-  const badge = span(` ${sign(state, style)} ${state} `, healthBadges[state])
+  const badge = span(` ${glyphFor(state, style)} ${state} `, healthBadges[state])
   if (state !== 'healthy' || predicted === null || predicted.state === 'healthy') return { row: [badge], why }
-  const isOver = predicted.state === 'unhealthy' && !predicted.uncertain && sinceChangeNs < SEEN_NS
-  const row = isOver ? [span(` ${sign('pending', style)} was healthy `, 'reverse')] : [badge, span(' so far, but')]
+  const isOutageImminent = predicted.state === 'unhealthy' && !predicted.uncertain && sinceChangeNs < DETECTION_DELAY_NS
+  const row = isOutageImminent ? [span(` ${glyphFor('pending', style)} was healthy `, 'reverse')] : [badge, span(' so far, but')]
   return { row, why: predicted.why }
 }

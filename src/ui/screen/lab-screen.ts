@@ -1,79 +1,79 @@
 /**
- * The lab on the whole screen. Nothing here blocks: a line that was submitted stands in the transcript until its answer comes. Keys repaint at
- * once, the picture no oftener than its source tells.
+ * The controller of the full-screen lab. Commands never block the prompt: each stays in the transcript until its result arrives. Keys
+ * repaint at once; scene updates are throttled by their source.
  */
 import type { LabEvent } from '../../lab/types.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import type { Scene } from '../../stream/scene.ts'
 import type { Key } from '../keys.ts'
 import type { LabPort } from '../lab-port.ts'
-import { type Effect, takeEffects } from '../line-editor.ts'
+import { type EditorEffect, takeEffects } from '../line-editor.ts'
 import { MAX_PENDING, PendingCommands } from '../pending.ts'
-import { type Tally, tally } from '../prompt-summary.ts'
-import type { Size, Terminal } from '../terminal.ts'
-import { TWICE_MS } from '../typed.ts'
-import { type Frame, frameOf, ghostIn, type Model, reachOf } from './frame.ts'
-import { stepsIn } from './offers.ts'
+import { newSessionCounts, type SessionCounts } from '../prompt-summary.ts'
+import type { Terminal, TerminalSize } from '../terminal.ts'
+import { DOUBLE_INTERRUPT_MS } from '../typed.ts'
+import { buildFrame, promptSuggestion, type ScreenFrame, type ScreenModel, scrollRangeOf } from './frame.ts'
+import { tourSteps } from './offers.ts'
 import {
-  type Hint,
-  isIdle,
+  commitHotkey,
+  initialScreenState,
+  isPromptIdle,
+  type KeyContext,
+  type PromptHint,
   reduceScreen,
   type ScreenState,
-  scrolledTo,
-  settleLetter,
-  startScreen,
   viewState,
-  type World,
+  withTranscriptScroll,
 } from './screen-state.ts'
-import { Stage } from './stage.ts'
-import { Tour } from './tour.ts'
-import { heldBack, type Item } from './transcript.ts'
+import { ScreenHost } from './stage.ts'
+import { TourTracker } from './tour.ts'
+import { anchoredScrollOffset, type TranscriptItem } from './transcript.ts'
 import { TranscriptLog } from './transcript-log.ts'
-import type { ScreenOptions } from './types.ts'
+import type { LabScreenOptions } from './types.ts'
 
-/** The lab gets this long to stop its nodes; what is left after it falls to the lab's own watchdog. */
-const CLOSE_MS = 5000
-/** How often seconds are counted on while nothing else happens. */
+/** Time allowed for the lab to stop its nodes. The lab's watchdog kills any that remain. */
+const CLOSE_TIMEOUT_MS = 5000
+/** Redraw interval while idle, to keep elapsed-time counters moving. */
 const TICK_MS = 1000
-/** After a letter beside the nodes: who types a command has pressed the next one by then. */
-const LETTER_MS = 500
-const AGAIN: Hint = { text: 'ctrl-c again leaves', tone: 'warn' }
+/** A node hotkey takes effect after this delay, unless a further key shows that the user is typing a command. */
+const HOTKEY_DELAY_MS = 500
+const QUIT_HINT: PromptHint = { text: 'ctrl-c again leaves', tone: 'warn' }
 
 export class LabScreen {
   readonly #lab: LabPort
-  readonly #options: ScreenOptions
-  readonly #stage: Stage
-  readonly #log = new TranscriptLog(({ status }) => this.tally[status]++)
+  readonly #options: LabScreenOptions
+  readonly #host: ScreenHost
+  readonly #transcript = new TranscriptLog(({ status }) => this.tally[status]++)
   readonly #pending: PendingCommands
   readonly #ended: Promise<number>
-  readonly #tour: Tour
-  readonly tally: Tally
-  /** The lesson that somebody left for. */
+  readonly #tour: TourTracker
+  readonly tally: SessionCounts
+  /** The lesson to play next, if the user left with `play`. */
   lesson: string | null = null
-  #end: (code: number) => void = () => {}
+  #resolveExit: (code: number) => void = () => {}
   #state: ScreenState
-  #held: Scene | null = null
-  /** The clock of the picture that was drawn last. */
+  #frozenScene: Scene | null = null
+  /** Run time of the last drawn scene. */
   #drawnNs = 0
-  /** The view that the guide asked for last. */
-  #guided: string | null = null
-  #drawnItems: readonly Item[] = []
-  #armedUntilMs = 0
+  /** The view that the guide last requested. */
+  #guideView: string | null = null
+  #drawnItems: readonly TranscriptItem[] = []
+  #quitArmedUntilMs = 0
   #leaving = false
-  #leftOpen = false
+  #openAtExit = false
   #tickTimer: NodeJS.Timeout | null = null
-  #letterTimer: NodeJS.Timeout | null = null
+  #hotkeyTimer: NodeJS.Timeout | null = null
   #unlisten: readonly (() => void)[] = []
-  #last: Scene | null = null
+  #finalScene: Scene | null = null
 
-  constructor(lab: LabPort, terminal: Terminal, options: ScreenOptions) {
+  constructor(lab: LabPort, terminal: Terminal, options: LabScreenOptions) {
     this.#lab = lab
     this.#options = options
-    this.#tour = new Tour(() => options.lessons.next())
-    this.#state = startScreen(options.history)
-    this.tally = tally(options.now())
-    this.#stage = new Stage(terminal, {
-      keys: (keys) => this.#apply(keys),
+    this.#tour = new TourTracker(() => options.lessons.next())
+    this.#state = initialScreenState(options.history)
+    this.tally = newSessionCounts(options.now())
+    this.#host = new ScreenHost(terminal, {
+      keys: (keys) => this.#handleKeys(keys),
       frame: (size) => this.#frameOf(size),
       hungUp: () => this.leave(129),
       failed: options.failed,
@@ -85,71 +85,71 @@ export class LabScreen {
       tally: this.tally,
       now: options.now,
       remember: options.remember,
-      begun: (operation) => this.#log.begun(operation),
+      started: (operation) => this.#transcript.started(operation),
       ended: (operation, outcome) => {
-        this.#log.ended(operation, outcome)
-        this.#stage.schedule()
+        this.#transcript.ended(operation, outcome)
+        this.#host.scheduleDraw()
       },
       quit: () => this.leave(0),
       play: (lesson, signal) => this.#play(lesson, signal),
     })
     this.#ended = new Promise((resolve) => {
-      this.#end = resolve
+      this.#resolveExit = resolve
     })
   }
 
-  /** Resolves with the exit code when the person, or a signal, has left and the lab is closed. */
+  /** Resolves with the exit code once the user has quit, or a signal has arrived, and the lab is closed. */
   run(): Promise<number> {
-    this.#lab.on('event', (event) => this.#event(event))
+    this.#lab.on('event', (event) => this.#onEvent(event))
     const { source, guide } = this.#options
-    const again = (): void => this.#stage.schedule()
-    this.#unlisten = [source.listen(again), ...(guide === null ? [] : [guide.listen(again)])]
-    void Promise.resolve(this.#lab.opened).then(() => this.#opened())
-    this.#tickTimer = setInterval(again, TICK_MS)
-    this.#stage.open()
+    const redraw = (): void => this.#host.scheduleDraw()
+    this.#unlisten = [source.listen(redraw), ...(guide === null ? [] : [guide.listen(redraw)])]
+    void Promise.resolve(this.#lab.opened).then(() => this.#showDashboardCommand())
+    this.#tickTimer = setInterval(redraw, TICK_MS)
+    this.#host.open()
     return this.#ended
   }
 
-  /** Once, above everything: who wants a second terminal beside this one wants it now. */
-  #opened(): void {
+  /** Notes in the transcript, once at startup, how to open the dashboard. */
+  #showDashboardCommand(): void {
     const command = this.#lab.dashboard?.command
     if (command === undefined || command === null) return
-    this.#log.note('dashboard, in another terminal:', command)
-    this.#stage.schedule()
+    this.#transcript.note('dashboard, in another terminal:', command)
+    this.#host.scheduleDraw()
   }
 
-  /** ctrl-c from the keyboard, or a SIGINT from elsewhere. */
+  /** Handles ctrl-c or an external SIGINT. */
   interrupt(cleared = false): void {
     const now = this.#options.now()
-    if (now < this.#armedUntilMs) {
+    if (now < this.#quitArmedUntilMs) {
       this.leave(130)
       return
     }
-    this.#armedUntilMs = now + TWICE_MS
+    this.#quitArmedUntilMs = now + DOUBLE_INTERRUPT_MS
     if (!cleared && this.#options.guide?.interrupt() !== true) this.#pending.stopNewest()
-    this.#hint(AGAIN)
+    this.#showHint(QUIT_HINT)
   }
 
   leave(code: number): void {
     if (this.#leaving) return
     this.#leaving = true
     clearInterval(this.#tickTimer ?? undefined)
-    clearTimeout(this.#letterTimer ?? undefined)
+    clearTimeout(this.#hotkeyTimer ?? undefined)
     for (const unlisten of this.#unlisten) unlisten()
     try {
-      this.#stage.close()
+      this.#host.close()
     } finally {
-      this.#shut(code)
+      this.#closeLab(code)
     }
   }
 
-  #shut(code: number): void {
-    this.#leftOpen = (this.#lab.setup ?? null) !== null
-    this.#last = this.#options.source.scene
+  #closeLab(code: number): void {
+    this.#openAtExit = (this.#lab.setup ?? null) !== null
+    this.#finalScene = this.#options.source.scene
     this.#pending.abandon()
     const closed = this.#lab.close().catch(() => {})
-    const late = new Promise<void>((resolve) => setTimeout(resolve, CLOSE_MS).unref())
-    void Promise.race([closed, late]).then(() => this.#end(code))
+    const timeout = new Promise<void>((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref())
+    void Promise.race([closed, timeout]).then(() => this.#resolveExit(code))
   }
 
   async #play(lesson: string, signal: AbortSignal): Promise<void> {
@@ -160,56 +160,56 @@ export class LabScreen {
     this.leave(0)
   }
 
-  /** Whoever leaves need not hear what still goes wrong. */
+  /** Whether the screen is shutting down. Later errors need not be reported. */
   get leaving(): boolean {
     return this.#leaving
   }
 
-  /** The lab was up when it was left: there is something to sum up. */
-  get leftOpen(): boolean {
-    return this.#leftOpen
+  /** Whether the lab had finished opening when the user left. If not, there is nothing to summarise. */
+  get wasOpenAtExit(): boolean {
+    return this.#openAtExit
   }
 
-  /** How the lab was when it was left, before its nodes were stopped. */
+  /** The scene at exit, before the nodes were stopped. */
   get lastScene(): Scene {
-    return this.#last ?? this.#options.source.scene
+    return this.#finalScene ?? this.#options.source.scene
   }
 
-  /** This process was stopped and goes on. */
+  /** Called on SIGCONT. */
   resume(): void {
-    this.#stage.resume()
+    this.#host.resume()
   }
 
-  #apply(keys: readonly Key[]): void {
+  #handleKeys(keys: readonly Key[]): void {
     if (keys.length === 0 || this.#leaving) return
-    clearTimeout(this.#letterTimer ?? undefined)
+    clearTimeout(this.#hotkeyTimer ?? undefined)
     for (const key of keys) this.#press(key)
-    this.#act()
+    this.#applyEffects()
     if (this.#state.letter === null || this.#state.focus !== 'nodes') return
-    this.#letterTimer = setTimeout(() => {
-      this.#state = settleLetter(this.#state)
-      this.#act()
-    }, LETTER_MS)
+    this.#hotkeyTimer = setTimeout(() => {
+      this.#state = commitHotkey(this.#state)
+      this.#applyEffects()
+    }, HOTKEY_DELAY_MS)
   }
 
-  /** What the keys have asked for. */
-  #act(): void {
+  /** Performs the effects that the keys have queued in the editor. */
+  #applyEffects(): void {
     const [editor, effects] = takeEffects(this.#state.editor)
     this.#state = { ...this.#state, editor }
-    this.#hold()
-    if (!effects.some((effect) => effect.type === 'interrupt')) this.#armedUntilMs = 0
+    this.#syncFrozenScene()
+    if (!effects.some((effect) => effect.type === 'interrupt')) this.#quitArmedUntilMs = 0
     this.#perform(effects)
-    this.#stage.schedule()
+    this.#host.scheduleDraw()
   }
 
   #press(key: Key): void {
-    if (isIdle(this.#state) && this.#options.guide?.key(key) === true) return
-    this.#state = reduceScreen(this.#state, key, this.#world())
+    if (isPromptIdle(this.#state) && this.#options.guide?.key(key) === true) return
+    this.#state = reduceScreen(this.#state, key, this.#keyContext())
   }
 
-  #world(): World {
+  #keyContext(): KeyContext {
     const { scene } = this.#options.source
-    const layout = this.#stage.frame?.layout
+    const layout = this.#host.frame?.layout
     return {
       complete: (line, cursor) => this.#lab.complete(line, cursor),
       wrongSoFar: (line, cursor) => this.#lab.wrongSoFar?.(line, cursor) ?? null,
@@ -217,16 +217,17 @@ export class LabScreen {
       bent: scene.bent,
       nowMs: this.#options.now(),
       digits: ['1', ...this.#options.views.map(({ digit }) => digit)],
-      ghost: ghostIn({ ...this.#offers(), scene, state: this.#state }),
+      ghost: promptSuggestion({ ...this.#suggestionInput(), scene, state: this.#state }),
       page: Math.max(1, (this.#state.view === '1' ? (layout?.transcript.rows ?? 0) : (layout?.view.rows ?? 0)) - 2),
-      reach: (state) => (layout === undefined ? { begins: 'top', extent: 0 } : reachOf(this.#model(), state, layout, this.#options.style)),
+      scrollRange: (state) =>
+        layout === undefined ? { begins: 'top', extent: 0 } : scrollRangeOf(this.#model(), state, layout, this.#options.style),
     }
   }
 
-  #model(): Model {
+  #model(): ScreenModel {
     const live = this.#options.source.scene
-    const scene = this.#held ?? live
-    const heldSeconds = this.#held === null ? null : Math.floor((live.nowNs - scene.nowNs) / 1e9)
+    const scene = this.#frozenScene ?? live
+    const heldSeconds = this.#frozenScene === null ? null : Math.floor((live.nowNs - scene.nowNs) / 1e9)
     const { views } = this.#options
     const dashboard = this.#lab.dashboard?.command ?? null
     return {
@@ -234,35 +235,35 @@ export class LabScreen {
       heldSeconds,
       dashboard,
       state: this.#state,
-      items: this.#log.items,
+      items: this.#transcript.items,
       views,
       nowMs: this.#options.now(),
-      ...this.#offers(),
+      ...this.#suggestionInput(),
     }
   }
 
-  #offers() {
-    return { done: this.#tour.done, guide: this.#options.guide }
+  #suggestionInput() {
+    return { done: this.#tour.progress, guide: this.#options.guide }
   }
 
-  /** The picture stands still from the moment it is held. */
-  #hold(): void {
-    if (!this.#state.held) this.#held = null
-    else this.#held ??= this.#options.source.scene
+  /** Captures the scene when the user freezes the screen, and releases it on unfreeze. */
+  #syncFrozenScene(): void {
+    if (!this.#state.frozen) this.#frozenScene = null
+    else this.#frozenScene ??= this.#options.source.scene
   }
 
-  /** What is held of a run that was thrown away is the picture of nothing. */
-  #letGo(): void {
+  /** Unfreezes if the run's clock went backwards: the frozen scene belongs to a discarded run. */
+  #unfreezeOnRestart(): void {
     const { nowNs } = this.#options.source.scene
-    if (nowNs < this.#drawnNs && this.#state.held) {
-      this.#state = { ...this.#state, held: false }
-      this.#held = null
+    if (nowNs < this.#drawnNs && this.#state.frozen) {
+      this.#state = { ...this.#state, frozen: false }
+      this.#frozenScene = null
     }
     this.#drawnNs = nowNs
   }
 
-  /** Lines that came in one burst were meant as a script: each waits for the one before. Lines typed one by one never wait. */
-  #perform(effects: readonly Effect[]): void {
+  /** Lines submitted in one burst run in order, as a script. Lines typed separately run concurrently. */
+  #perform(effects: readonly EditorEffect[]): void {
     const lines: string[] = []
     const first = effects.find((effect) => effect.type === 'submit')
     for (const effect of effects) {
@@ -270,7 +271,7 @@ export class LabScreen {
         case 'submit':
           if (this.#options.guide?.line(effect.line) === true) break
           lines.push(effect.line)
-          this.#tour.submitted(effect.line, stepsIn(this.#options.source.scene))
+          this.#tour.onSubmit(effect.line, tourSteps(this.#options.source.scene))
           break
         case 'interrupt':
           this.interrupt(effect.cleared)
@@ -279,53 +280,53 @@ export class LabScreen {
           this.leave(0)
           break
         case 'suspend':
-          this.#stage.suspend()
+          this.#host.suspend()
           break
         case 'redraw':
-          this.#stage.forget()
+          this.#host.invalidate()
           break
       }
     }
     if (lines.length > 0 && this.#pending.submit(lines, first?.follows) < lines.length)
-      this.#hint({ text: `only ${MAX_PENDING} commands may wait at once`, tone: 'bad' })
+      this.#showHint({ text: `only ${MAX_PENDING} commands may wait at once`, tone: 'bad' })
   }
 
-  #event(event: LabEvent): void {
+  #onEvent(event: LabEvent): void {
     if (event.type === 'fault') this.tally.faults++
-    this.#tour.heard(event)
-    if (this.#log.hear(event, this.#options.now())) this.#stage.schedule()
+    this.#tour.onEvent(event)
+    if (this.#transcript.addEvent(event, this.#options.now())) this.#host.scheduleDraw()
   }
 
-  #hint(hint: Hint): void {
+  #showHint(hint: PromptHint): void {
     this.#state = { ...this.#state, hint }
-    this.#stage.schedule()
+    this.#host.scheduleDraw()
   }
 
-  /** Whoever has scrolled back reads on where they were. */
-  #keepPlace(nowMs: number): void {
-    const { items } = this.#log
+  /** Adjusts the scroll offset, so that new rows do not move the text that the user has scrolled back to. */
+  #keepScrollPosition(nowMs: number): void {
+    const { items } = this.#transcript
     const { scroll, filter } = viewState({ ...this.#state, view: '1' })
-    const columns = this.#stage.frame?.layout.transcript.columns ?? 0
-    const back = heldBack(this.#drawnItems, items, { back: scroll, filter, nowMs }, columns, this.#options.style)
-    this.#state = scrolledTo(this.#state, back)
+    const columns = this.#host.frame?.layout.transcript.columns ?? 0
+    const back = anchoredScrollOffset(this.#drawnItems, items, { back: scroll, filter, nowMs }, columns, this.#options.style)
+    this.#state = withTranscriptScroll(this.#state, back)
     this.#drawnItems = items
   }
 
-  /** Only when its wish changes: the digits stay the person's, and so does a view that they chose. */
+  /** Switches views only when the guide's request changes, so that the user can still choose another view. */
   #followGuide(): void {
     const view = this.#options.guide?.view ?? null
-    if (view === this.#guided) return
-    if (view !== null || this.#state.view === this.#guided) this.#state = { ...this.#state, view: view ?? '1' }
-    this.#guided = view
+    if (view === this.#guideView) return
+    if (view !== null || this.#state.view === this.#guideView) this.#state = { ...this.#state, view: view ?? '1' }
+    this.#guideView = view
   }
 
-  #frameOf(size: Size): Frame {
+  #frameOf(size: TerminalSize): ScreenFrame {
     const nowMs = this.#options.now()
-    this.#log.tell(nowMs)
-    this.#keepPlace(nowMs)
-    this.#letGo()
+    this.#transcript.reportSuppressed(nowMs)
+    this.#keepScrollPosition(nowMs)
+    this.#unfreezeOnRestart()
     this.#followGuide()
-    if (this.#state.hint === AGAIN && nowMs >= this.#armedUntilMs) this.#state = { ...this.#state, hint: null }
-    return frameOf(this.#model(), size, this.#options.style)
+    if (this.#state.hint === QUIT_HINT && nowMs >= this.#quitArmedUntilMs) this.#state = { ...this.#state, hint: null }
+    return buildFrame(this.#model(), size, this.#options.style)
   }
 }

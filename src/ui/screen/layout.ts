@@ -1,110 +1,115 @@
-/** Who gets which rows and columns: a pure function of the size and of what there is to show. What has no room is left out, from the bottom of the list. */
+/**
+ * Divides the screen among the panes, as a pure function of its size and content. Panes that do not fit are dropped, least important first.
+ */
 import type { Area } from './types.ts'
 
-/** From here on panes stand side by side. Columns. */
-export const WIDE = 110
+/** Minimum width for placing panes side by side. */
+export const WIDE_SCREEN_COLUMNS = 110
 
-export interface LayoutInput extends Area {
+export interface ScreenLayoutInput extends Area {
   readonly nodes: number
-  /** Rows of the banner, 0 for none. */
+  /** Height of the banner; 0 if there is none. */
   readonly banner: number
-  /** A lab file stands beside. */
+  /** Whether a lesson pane is shown. */
   readonly guided: boolean
-  /** A cut keeps servers apart. */
+  /** Whether the network is partitioned. */
   readonly apart?: boolean
 }
 
-export interface Layout {
-  /** Left of the lab on a wide screen, above it on a narrow one; null for none. */
+export interface ScreenLayout {
+  /** The lesson pane: left of the lab on a wide screen, above it on a narrow one. Null if there is none. */
   readonly guide: Area | null
   readonly beside: boolean
-  /** What is left for the lab. */
+  /** Width available to the lab's panes. */
   readonly columns: number
   readonly header: number
-  /** Rows of the cluster as a picture, where it has no place at the side. */
+  /** Height of the topology diagram; 0 if it is in the sidebar or does not fit. */
   readonly picture: number
   readonly nodes: number
   readonly ribbon: number
   readonly banner: number
   readonly transcript: Area
-  /** Charts right of the transcript. */
+  /** The sidebar to the right of the transcript. */
   readonly side: Area | null
-  /** Everything between header and prompt: what help replaces. */
+  /** The area between header and prompt, which help fills. */
   readonly body: Area
-  /** What a view replaces, and the newest rows of the transcript below it. */
+  /** The area of a view. `tail` is the end of the transcript below it. */
   readonly view: Area
   readonly tail: Area
-  /** Prompt; candidates and errors; keys. */
+  /** The bottom rows that fit: prompt, completions or errors, key hints. */
   readonly bottom: readonly ('prompt' | 'hint' | 'keys')[]
-  /** Rules between parts, a row each: all three, the one above the transcript, or none. */
+  /** Number of horizontal rules: 3, 1 (above the transcript) or 0. */
   readonly gaps: number
 }
 
-const LEAST_TRANSCRIPT = 5
-/** Above the lab a lesson says itself what its commands came to, so the transcript is the first to give way to the nodes. */
-const LEAST_GUIDED = 1
-/** A lesson is no use in fewer rows; the nodes then scroll. */
-const LEAST_GUIDE = 6
-const HEADER = 2
-/** Of the picture: the frame alone; and with what stands inside it, where the transcript has rows to spare. */
-const PICTURE = 2
-const ROOMY_PICTURE = 4
-const SPARE_FROM = 20
-const SIDE_SHARE = 0.38
-const MOST_SIDE = 70
-const GUIDE_SHARE = 0.44
+const MIN_TRANSCRIPT_ROWS = 5
+/** A lesson above the lab shows its own command results, so the transcript may shrink to one row in favour of the node table. */
+const MIN_GUIDED_TRANSCRIPT_ROWS = 1
+/** Minimum useful height of a lesson. The node table scrolls to make room for it. */
+const MIN_GUIDE_ROWS = 6
+const HEADER_ROWS = 2
+/** Height of the topology diagram: borders only, or with inner rows if the transcript can spare them. */
+const TOPOLOGY_ROWS = 2
+const TALL_TOPOLOGY_ROWS = 4
+const TALL_TOPOLOGY_FROM_ROWS = 20
+const SIDEBAR_FRACTION = 0.38
+const MAX_SIDEBAR_COLUMNS = 70
+const GUIDE_FRACTION = 0.44
 
-export function layoutOf(input: LayoutInput): Layout {
+export function screenLayout(input: ScreenLayoutInput): ScreenLayout {
   const { columns, rows, guided } = input
-  const beside = guided && columns >= WIDE
-  const guideColumns = beside ? Math.floor(columns * GUIDE_SHARE) : columns
-  const own = beside ? columns - guideColumns - 3 : columns
+  const beside = guided && columns >= WIDE_SCREEN_COLUMNS
+  const guideColumns = beside ? Math.floor(columns * GUIDE_FRACTION) : columns
+  const labColumns = beside ? columns - guideColumns - 3 : columns
   const bottom = rows >= 12 ? (['prompt', 'hint', 'keys'] as const) : rows >= 6 ? (['prompt', 'hint'] as const) : (['prompt'] as const)
-  const guideRows = guided && !beside ? guideAbove(input, bottom.length) : 0
-  const inner = inside(input, own, Math.max(0, rows - guideRows - bottom.length))
+  const guideRows = guided && !beside ? stackedGuideRows(input, bottom.length) : 0
+  const inner = allocateRows(input, labColumns, Math.max(0, rows - guideRows - bottom.length))
   const guide = beside ? { columns: guideColumns, rows: rows - bottom.length } : guideRows > 0 ? { columns, rows: guideRows } : null
-  return { guide, beside, columns: own, bottom, ...inner }
+  return { guide, beside, columns: labColumns, bottom, ...inner }
 }
 
-/** Of the transcript below a view. A command typed there must have its answer on the screen, so a small view still leaves it a row or two. */
-function tailUnder(body: number): number {
+/** Returns the number of transcript rows below a view. Even a small view leaves one or two, for the results of commands typed there. */
+function tailRows(body: number): number {
   if (body >= 30) return 4
   if (body >= 10) return 2
   return body >= 8 ? 1 : 0
 }
 
-/** Two fifths of the rows, or what a table of all nodes leaves. */
-function guideAbove({ rows, nodes }: LayoutInput, bottom: number): number {
+/** Height of a lesson above the lab: two fifths of the screen, or less if the node table needs the rows. */
+function stackedGuideRows({ rows, nodes }: ScreenLayoutInput, bottom: number): number {
   const share = Math.floor(rows * 0.4)
-  const left = rows - bottom - HEADER - (nodes + 1) - LEAST_GUIDED
-  return Math.min(share, Math.max(LEAST_GUIDE, left))
+  const remaining = rows - bottom - HEADER_ROWS - (nodes + 1) - MIN_GUIDED_TRANSCRIPT_ROWS
+  return Math.min(share, Math.max(MIN_GUIDE_ROWS, remaining))
 }
 
-type Inner = Omit<Layout, 'guide' | 'beside' | 'columns' | 'bottom'>
+type Inner = Omit<ScreenLayout, 'guide' | 'beside' | 'columns' | 'bottom'>
 
-/** The rows above the prompt, given away from the most to the least important. */
-function inside({ nodes, banner, guided, apart, columns: all }: LayoutInput, columns: number, rows: number): Inner {
-  let left = rows
-  const take = (wanted: number, fewest: number, keep: number): number => {
-    const given = Math.min(wanted, left - keep)
-    if (given < fewest) return 0
-    left -= given
-    return given
+/** Allocates the rows above the prompt in order of importance. */
+function allocateRows({ nodes, banner, guided, apart, columns: screenColumns }: ScreenLayoutInput, columns: number, rows: number): Inner {
+  let remaining = rows
+  const take = (wanted: number, minimum: number, reserved: number): number => {
+    const granted = Math.min(wanted, remaining - reserved)
+    if (granted < minimum) return 0
+    remaining -= granted
+    return granted
   }
-  const header = take(HEADER, 1, 1)
-  const transcriptKept = Math.min(LEAST_TRANSCRIPT, left)
-  const besideNodes = guided && columns === all ? Math.min(LEAST_GUIDED, left) : transcriptKept + (left > 16 ? 2 : 0)
-  // A row of names above at least two nodes; more nodes than rows scroll.
+  const header = take(HEADER_ROWS, 1, 1)
+  const transcriptReserve = Math.min(MIN_TRANSCRIPT_ROWS, remaining)
+  const besideNodes =
+    guided && columns === screenColumns ? Math.min(MIN_GUIDED_TRANSCRIPT_ROWS, remaining) : transcriptReserve + (remaining > 16 ? 2 : 0)
+  // The table needs a header and at least two nodes; further nodes scroll.
   const nodeRows = take(nodes + 1, Math.min(nodes, 2) + 1, besideNodes)
-  const ribbon = take(2, 2, transcriptKept)
-  const shownBanner = take(banner, banner, transcriptKept - 1)
-  const gaps = left >= LEAST_TRANSCRIPT + 9 ? 3 : left > LEAST_TRANSCRIPT ? 1 : 0
-  left -= gaps
-  const sideColumns = columns >= WIDE && left >= 8 ? Math.min(MOST_SIDE, Math.floor(columns * SIDE_SHARE)) : 0
-  // The transcript gives it up: a row less of what was said against who stands together now.
-  const belowPicture = guided && apart === true ? LEAST_GUIDED : LEAST_TRANSCRIPT
-  const picture = sideColumns === 0 ? take(left >= SPARE_FROM ? ROOMY_PICTURE : PICTURE, PICTURE, belowPicture) : 0
-  const tail = tailUnder(rows - header)
+  const ribbon = take(2, 2, transcriptReserve)
+  const shownBanner = take(banner, banner, transcriptReserve - 1)
+  const gaps = remaining >= MIN_TRANSCRIPT_ROWS + 9 ? 3 : remaining > MIN_TRANSCRIPT_ROWS ? 1 : 0
+  remaining -= gaps
+  const sideColumns =
+    columns >= WIDE_SCREEN_COLUMNS && remaining >= 8 ? Math.min(MAX_SIDEBAR_COLUMNS, Math.floor(columns * SIDEBAR_FRACTION)) : 0
+  // The topology diagram takes its rows from the transcript, down to one row during a partition in a lesson.
+  const belowPicture = guided && apart === true ? MIN_GUIDED_TRANSCRIPT_ROWS : MIN_TRANSCRIPT_ROWS
+  const picture =
+    sideColumns === 0 ? take(remaining >= TALL_TOPOLOGY_FROM_ROWS ? TALL_TOPOLOGY_ROWS : TOPOLOGY_ROWS, TOPOLOGY_ROWS, belowPicture) : 0
+  const tail = tailRows(rows - header)
   return {
     header,
     picture,
@@ -112,8 +117,8 @@ function inside({ nodes, banner, guided, apart, columns: all }: LayoutInput, col
     ribbon,
     banner: shownBanner,
     gaps,
-    transcript: { columns: sideColumns === 0 ? columns : columns - sideColumns - 3, rows: left },
-    side: sideColumns === 0 ? null : { columns: sideColumns, rows: left },
+    transcript: { columns: sideColumns === 0 ? columns : columns - sideColumns - 3, rows: remaining },
+    side: sideColumns === 0 ? null : { columns: sideColumns, rows: remaining },
     body: { columns, rows: rows - header },
     view: { columns, rows: rows - header - (tail === 0 ? 0 : tail + 1) },
     tail: { columns, rows: tail },

@@ -1,22 +1,22 @@
-/** The picture of a running lab, told to the screen no oftener than eyes need. */
+/** Supplies the scene of a running lab to the screen, and throttles change notifications. */
 import type { Scene } from '../../stream/scene.ts'
 import type { LabPort } from '../lab-port.ts'
 import type { SceneSource } from './types.ts'
 
-/** Between two tellings while the cluster is left alone, and while it has much to do. */
-const QUIET_MS = 200
-const BUSY_MS = 100
-/** From so many operations a second on it is busy. */
+/** Minimum interval between notifications, for an idle and for a busy cluster. */
+const IDLE_INTERVAL_MS = 200
+const BUSY_INTERVAL_MS = 100
+/** Operations per second at which the cluster counts as busy. */
 const BUSY_RATE = 20
 
-export class LiveSource implements SceneSource {
+export class LiveSceneSource implements SceneSource {
   readonly #lab: Pick<LabPort, 'scene' | 'on'>
   readonly #listeners = new Set<() => void>()
   readonly #now: () => number
-  #toldMs = Number.NEGATIVE_INFINITY
+  #notifiedMs = Number.NEGATIVE_INFINITY
   #timer: NodeJS.Timeout | null = null
 
-  /** `now`: monotonic milliseconds. */
+  /** `now` returns monotonic milliseconds. */
   constructor(lab: Pick<LabPort, 'scene' | 'on'>, now: () => number) {
     this.#lab = lab
     this.#now = now
@@ -39,17 +39,17 @@ export class LiveSource implements SceneSource {
 
   #schedule(): void {
     if (this.#timer !== null || this.#listeners.size === 0) return
-    const wait = Math.max(0, this.#toldMs + this.#everyMs - this.#now())
+    const wait = Math.max(0, this.#notifiedMs + this.#intervalMs - this.#now())
     this.#timer = setTimeout(() => {
       this.#timer = null
-      this.#toldMs = this.#now()
+      this.#notifiedMs = this.#now()
       for (const listener of this.#listeners) listener()
     }, wait)
   }
 
-  get #everyMs(): number {
+  get #intervalMs(): number {
     const newest = this.scene.tempo.at(-1)
     const rate = newest === undefined || newest.ms <= 0 ? 0 : ((newest.ok + newest.fail + newest.info) * 1000) / newest.ms
-    return rate >= BUSY_RATE ? BUSY_MS : QUIET_MS
+    return rate >= BUSY_RATE ? BUSY_INTERVAL_MS : IDLE_INTERVAL_MS
   }
 }

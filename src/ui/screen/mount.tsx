@@ -1,22 +1,22 @@
-/** Ink between the components and the sink: it lays out and renders, and touches neither the keyboard nor the terminal. */
+/** Mounts Ink on a FrameSink. Ink does only layout and rendering, and never touches the keyboard or the terminal. */
 import { PassThrough } from 'node:stream'
 import { render } from 'ink'
 import { Component, type ReactNode } from 'react'
 import type { FrameSink } from './frame-sink.ts'
 
-export interface Mounted {
-  /** Rendered when it returns. */
+export interface MountedInk {
+  /** Renders synchronously. */
   show(tree: ReactNode): void
   unmount(): void
 }
 
-interface GuardedProps {
+interface ErrorBoundaryProps {
   readonly failed: (error: unknown) => void
   readonly children: ReactNode
 }
 
-/** Without it Ink takes everything down by itself when a component throws, and says so to nobody. */
-class Guarded extends Component<GuardedProps, { readonly broken: boolean }> {
+/** Reports render errors. Without a boundary, Ink silently unmounts everything when a component throws. */
+class ErrorBoundary extends Component<ErrorBoundaryProps, { readonly broken: boolean }> {
   override state = { broken: false }
 
   static getDerivedStateFromError(): { readonly broken: boolean } {
@@ -33,13 +33,13 @@ class Guarded extends Component<GuardedProps, { readonly broken: boolean }> {
 }
 
 /**
- * `debug` is Ink's word for handing over each frame whole. Streams are Ink's own types, of which it uses no more than the sink has; its keyboard
- * is one on which nobody types. `failed` hears what a component throws; nothing is shown from then on.
+ * Ink's `debug` option makes it write each frame whole. The stream casts are safe, because Ink uses only the members that the sink has.
+ * `failed` receives any render error, after which nothing is shown.
  */
-export function mount(sink: FrameSink, tree: ReactNode, failed: (error: unknown) => void): Mounted {
+export function mountInk(sink: FrameSink, tree: ReactNode, failed: (error: unknown) => void): MountedInk {
   const stdout = sink as unknown as NodeJS.WriteStream
-  const silent = Object.assign(new PassThrough(), { isTTY: false }) as unknown as NodeJS.ReadStream
-  const guarded = (inner: ReactNode): ReactNode => <Guarded failed={failed}>{inner}</Guarded>
-  const ink = render(guarded(tree), { stdout, stderr: stdout, stdin: silent, debug: true, patchConsole: false, exitOnCtrlC: false })
+  const dummyStdin = Object.assign(new PassThrough(), { isTTY: false }) as unknown as NodeJS.ReadStream
+  const guarded = (inner: ReactNode): ReactNode => <ErrorBoundary failed={failed}>{inner}</ErrorBoundary>
+  const ink = render(guarded(tree), { stdout, stderr: stdout, stdin: dummyStdin, debug: true, patchConsole: false, exitOnCtrlC: false })
   return { show: (inner) => ink.rerender(guarded(inner)), unmount: ink.unmount }
 }

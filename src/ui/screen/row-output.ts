@@ -1,10 +1,10 @@
 /**
- * Stands in for Ink's `Output` in the bundle: from texts at their places to a frame. Ink takes every frame apart into cells and styles and puts
- * it together again, 25 ms for 200 × 50; here panes never overlap and rows are cut before they come, so a frame is a few joins.
+ * Replaces Ink's `Output` class in the bundle. The original splits each frame into styled cells, which takes 25 ms at 200 × 50. Our panes
+ * never overlap and are already clipped, so joining strings is enough.
  */
 import widestRow from './widest-row.ts'
 
-interface Piece {
+interface PlacedText {
   readonly x: number
   readonly text: string
 }
@@ -14,7 +14,7 @@ interface WriteOptions {
 }
 
 export default class RowOutput {
-  readonly #rows: Piece[][]
+  readonly #rows: PlacedText[][]
 
   constructor({ height }: { readonly width: number; readonly height: number }) {
     this.#rows = Array.from({ length: height }, () => [])
@@ -23,8 +23,8 @@ export default class RowOutput {
   write(x: number, y: number, text: string, { transformers }: WriteOptions): void {
     if (text === '') return
     for (const [index, line] of text.split('\n').entries()) {
-      // Lower than the frame there is nothing to see.
-      this.#rows[y + index]?.push({ x, text: transformers.reduce((now, transform) => transform(now, index), line) })
+      // Lines below the frame are dropped.
+      this.#rows[y + index]?.push({ x, text: transformers.reduce((current, transform) => transform(current, index), line) })
     }
   }
 
@@ -35,11 +35,11 @@ export default class RowOutput {
   unclip(): void {}
 
   get(): { readonly output: string; readonly height: number } {
-    return { output: this.#rows.map(joined).join('\n'), height: this.#rows.length }
+    return { output: this.#rows.map(joinRow).join('\n'), height: this.#rows.length }
   }
 }
 
-function joined(pieces: readonly Piece[]): string {
+function joinRow(pieces: readonly PlacedText[]): string {
   const sorted = pieces.length > 1 ? [...pieces].sort((a, b) => a.x - b.x) : pieces
   let row = ''
   let width = 0

@@ -1,10 +1,10 @@
-/** The signs of the screen. Each has an ASCII twin, and none says anything by its colour alone. */
+/** The screen's glyphs and their tones. Each glyph has an ASCII fallback, and none relies on colour alone. */
 import type { EndpointId } from '../../machine/contract.ts'
 import type { HealthState } from '../../modes/mode.ts'
 import type { NodeScene } from '../../stream/scene.ts'
 import { type Span, type Style, span, type Tone } from '../style.ts'
 
-export type Sign =
+export type GlyphName =
   | 'healthy'
   | 'degraded'
   | 'unhealthy'
@@ -29,7 +29,7 @@ export type Sign =
   | 'answer'
   | 'prompt'
 
-const signs: Readonly<Record<Sign, readonly [sign: string, ascii: string]>> = {
+const GLYPHS: Readonly<Record<GlyphName, readonly [sign: string, ascii: string]>> = {
   healthy: ['●', '+'],
   degraded: ['◐', '!'],
   unhealthy: ['✗', 'x'],
@@ -55,16 +55,16 @@ const signs: Readonly<Record<Sign, readonly [sign: string, ascii: string]>> = {
   prompt: ['❯', '>'],
 }
 
-export function sign(name: Sign, style: Style): string {
-  return signs[name][style.ascii ? 1 : 0]
+export function glyphFor(name: GlyphName, style: Style): string {
+  return GLYPHS[name][style.ascii ? 1 : 0]
 }
 
-export const worstFirst: readonly HealthState[] = ['unhealthy', 'degraded', 'healthy']
+export const HEALTH_WORST_FIRST: readonly HealthState[] = ['unhealthy', 'degraded', 'healthy']
 export const healthTones: Readonly<Record<HealthState, Tone>> = { healthy: 'good', degraded: 'warn', unhealthy: 'bad' }
 export const healthBadges: Readonly<Record<HealthState, Tone>> = { healthy: 'good-badge', degraded: 'warn-badge', unhealthy: 'bad-badge' }
 
-/** What stands before a node's name: how its process fares first, then what it is to the others. */
-export function nodeSign(node: Pick<NodeScene, 'state' | 'weight'>): { readonly sign: Sign; readonly tone: Tone } {
+/** The glyph before a node's name: its process state, or its role if it is live. */
+export function nodeGlyph(node: Pick<NodeScene, 'state' | 'weight'>): { readonly sign: GlyphName; readonly tone: Tone } {
   switch (node.state) {
     case 'starting':
     case 'restarting':
@@ -82,25 +82,25 @@ export function nodeSign(node: Pick<NodeScene, 'state' | 'weight'>): { readonly 
   }
 }
 
-/** What stands before a rule that is watched. Null: nobody could judge it yet. */
-export function ruleSign(holds: boolean | null, style: Style): Span {
-  if (holds === null) return span(sign('dot', style), 'dim')
-  return holds ? span(sign('holds', style), 'good') : span(sign('unhealthy', style), 'bad')
+/** The glyph before an invariant. `holds` is null if it has not been evaluated yet. */
+export function invariantGlyph(holds: boolean | null, style: Style): Span {
+  if (holds === null) return span(glyphFor('dot', style), 'dim')
+  return holds ? span(glyphFor('holds', style), 'good') : span(glyphFor('unhealthy', style), 'bad')
 }
 
-/** On a ground of the hue. */
+/** Returns the tone that has this hue as its background. */
 export function hueBadge(number: number): Tone {
   return `${hue(number)}-badge`
 }
 
 const hues = ['hue0', 'hue1', 'hue2', 'hue3', 'hue4', 'hue5'] as const
 
-/** A node keeps its hue whoever else comes or leaves. */
+/** Derives the hue from the node's number, so that it survives membership changes. */
 export function nodeHue(id: EndpointId): Tone {
   return hue(Number(id.slice(1)) - 1)
 }
 
-/** The same number has the same hue everywhere. */
+/** Maps a number, such as a term or a group, to a stable hue. */
 export function hue(number: number): (typeof hues)[number] {
   return hues[((number % hues.length) + hues.length) % hues.length] ?? 'hue0'
 }

@@ -1,40 +1,43 @@
-/** A terminal with frames on it: taken, drawn on, lent to the shell, given back. Whatever cannot be drawn is told, never lost. */
+/**
+ * Hosts a full-screen UI on a terminal: reads keys, draws frames, suspends on ctrl-z and restores the terminal. Render errors go to the
+ * delegate.
+ */
 import { createElement } from 'react'
 import { Keyboard } from '../keyboard.ts'
 import type { Key } from '../keys.ts'
-import type { Size, Terminal } from '../terminal.ts'
-import type { Frame } from './frame.ts'
+import type { Terminal, TerminalSize } from '../terminal.ts'
+import type { ScreenFrame } from './frame.ts'
 import { FrameSink } from './frame-sink.ts'
-import { type Mounted, mount } from './mount.tsx'
+import { type MountedInk, mountInk } from './mount.tsx'
 import { Screen } from './Screen.tsx'
 
-export interface Act {
+export interface ScreenDelegate {
   keys(keys: readonly Key[]): void
-  /** What stands there now; asked at each drawing. */
-  frame(size: Size): Frame
-  /** The other side is gone. */
+  /** Returns the current frame; called on every draw. */
+  frame(size: TerminalSize): ScreenFrame
+  /** Called when the terminal has disconnected. */
   hungUp(): void
-  /** A frame that cannot be drawn: whoever hears it leaves, for nothing more will be seen. */
+  /** Called if a frame cannot be drawn. The delegate should exit, because nothing more will be shown. */
   failed(error: unknown): void
   /** Monotonic milliseconds. */
   now(): number
 }
 
-export class Stage {
+export class ScreenHost {
   readonly #terminal: Terminal
-  readonly #act: Act
+  readonly #delegate: ScreenDelegate
   readonly #keyboard: Keyboard
   readonly #sink: FrameSink
-  #frame: Frame | null = null
-  #mounted: Mounted | null = null
-  #soon: NodeJS.Immediate | null = null
+  #frame: ScreenFrame | null = null
+  #mounted: MountedInk | null = null
+  #pendingDraw: NodeJS.Immediate | null = null
   #suspended = false
   #closed = false
 
-  constructor(terminal: Terminal, act: Act) {
+  constructor(terminal: Terminal, delegate: ScreenDelegate) {
     this.#terminal = terminal
-    this.#act = act
-    this.#keyboard = new Keyboard((keys) => act.keys(keys))
+    this.#delegate = delegate
+    this.#keyboard = new Keyboard((keys) => delegate.keys(keys))
     const ready = (): boolean => !this.#suspended && terminal.ready
     this.#sink = new FrameSink({
       get size() {
@@ -44,34 +47,34 @@ export class Stage {
         return ready()
       },
       write: (text) => terminal.write(text),
-      now: () => act.now(),
+      now: () => delegate.now(),
     })
   }
 
-  /** The frame that was drawn last. */
-  get frame(): Frame | null {
+  /** The most recently drawn frame. */
+  get frame(): ScreenFrame | null {
     return this.#frame
   }
 
-  /** The first frame is on the terminal when it returns. */
+  /** Takes over the terminal and draws the first frame synchronously. */
   open(): void {
     this.#attach()
     this.#draw()
     this.#sink.flush()
   }
 
-  /** Whatever happens in one turn of the loop is one drawing. */
-  schedule(): void {
-    if (this.#soon !== null || this.#closed) return
-    this.#soon = setImmediate(() => {
-      this.#soon = null
+  /** Coalesces all requests within one event-loop turn into one draw. */
+  scheduleDraw(): void {
+    if (this.#pendingDraw !== null || this.#closed) return
+    this.#pendingDraw = setImmediate(() => {
+      this.#pendingDraw = null
       this.#draw()
     })
   }
 
-  /** Another program may have written here: every row goes out again. */
-  forget(): void {
-    this.#sink.forget()
+  /** Forces a full repaint, in case another program has written to the screen. */
+  invalidate(): void {
+    this.#sink.invalidate()
   }
 
   suspend(): void {
@@ -82,21 +85,21 @@ export class Stage {
     })
   }
 
-  /** This process was stopped and goes on: the shell had the terminal meanwhile, and its own modes on it. */
+  /** Takes over the terminal again after SIGCONT, because the shell has reset its modes in the meantime. */
   resume(): void {
     if (this.#closed) return
     if (!this.#suspended) this.#terminal.stop()
     this.#suspended = false
     this.#attach()
-    this.#sink.forget()
+    this.#sink.invalidate()
   }
 
-  /** The terminal is the shell's when it returns, also when it throws. */
+  /** Restores the terminal, even if unmounting throws. */
   close(): void {
     if (this.#closed) return
     this.#closed = true
     this.#keyboard.stop()
-    clearImmediate(this.#soon ?? undefined)
+    clearImmediate(this.#pendingDraw ?? undefined)
     try {
       this.#sink.close()
       this.#mounted?.unmount()
@@ -109,25 +112,25 @@ export class Stage {
     this.#terminal.start({
       input: (bytes) => this.#keyboard.feed(bytes),
       resize: () => {
-        this.#sink.forget()
-        this.schedule()
+        this.#sink.invalidate()
+        this.scheduleDraw()
       },
-      end: () => this.#act.hungUp(),
+      end: () => this.#delegate.hungUp(),
     })
-    this.schedule()
+    this.scheduleDraw()
   }
 
   #draw(): void {
     if (this.#closed || this.#suspended) return
     try {
-      const frame = this.#act.frame(this.#terminal.size)
+      const frame = this.#delegate.frame(this.#terminal.size)
       this.#frame = frame
       const tree = createElement(Screen, frame.props)
-      if (this.#mounted === null) this.#mounted = mount(this.#sink, tree, (error) => this.#act.failed(error))
+      if (this.#mounted === null) this.#mounted = mountInk(this.#sink, tree, (error) => this.#delegate.failed(error))
       else this.#mounted.show(tree)
-      this.#sink.place(frame.cursor)
+      this.#sink.setCursor(frame.cursor)
     } catch (error) {
-      this.#act.failed(error)
+      this.#delegate.failed(error)
     }
   }
 }

@@ -1,65 +1,64 @@
-/** How far somebody is with this cluster: what of the first steps they took, and what was judged since they last broke something. */
-import type { Judged } from '../../lab/judge/checked.ts'
+/** Tracks the user's progress through the introductory tour: the steps tried, and the verdicts since the last fault. */
+import type { VerdictCoverage } from '../../lab/judge/checked.ts'
 import type { LabEvent } from '../../lab/types.ts'
 
-type Word = Judged['verdict']
+type VerdictName = VerdictCoverage['verdict']
 
-/** As far as what the screen offers next depends on it. */
-export interface Done {
-  /** The submitted lines that the screen had offered. */
+/** The state that determines the next suggestion. */
+export interface TourProgress {
+  /** Suggested commands that the user has submitted. */
   readonly tried: ReadonlySet<string>
-  /** Something was checked since the last fault. */
+  /** Whether any check has run since the last fault. */
   readonly checked: boolean
-  /** What `check` came to, until the next line: a verdict speaks only of what it has seen, and one check alone not of all promises. */
-  readonly verdict: Word | null
-  /** The next lesson, right after `learn`. */
+  /** The worst verdict of a plain `check`, which runs all checkers. Cleared by the next command, which the verdict does not cover. */
+  readonly verdict: VerdictName | null
+  /** The next lesson to suggest; set only directly after `learn`. */
   readonly lesson: string | null
 }
 
-const WORST: readonly Word[] = ['invalid', 'unknown', 'valid']
+const VERDICTS_WORST_FIRST: readonly VerdictName[] = ['invalid', 'unknown', 'valid']
 
-export class Tour {
+export class TourTracker {
   readonly #nextLesson: () => Promise<string | null>
   readonly #tried = new Set<string>()
   #checked = false
-  #isJudging = false
-  #verdict: Word | null = null
+  #isFullCheck = false
+  #verdict: VerdictName | null = null
   #lesson: string | null = null
-  /** How many lines were submitted. */
-  #lines = 0
+  #submittedCount = 0
 
   constructor(nextLesson: () => Promise<string | null>) {
     this.#nextLesson = nextLesson
   }
 
-  get done(): Done {
+  get progress(): TourProgress {
     return { tried: this.#tried, checked: this.#checked, verdict: this.#verdict, lesson: this.#lesson }
   }
 
-  submitted(line: string, steps: readonly string[]): void {
+  onSubmit(line: string, steps: readonly string[]): void {
     if (steps.includes(line)) this.#tried.add(line)
-    this.#isJudging = line === 'check'
+    this.#isFullCheck = line === 'check'
     this.#verdict = null
     this.#lesson = null
-    this.#lines++
-    if (line === 'learn') void this.#offerLesson(this.#lines)
+    this.#submittedCount++
+    if (line === 'learn') void this.#offerLesson(this.#submittedCount)
   }
 
-  /** It is read from files. Another line may have been submitted until it is known. */
-  async #offerLesson(asked: number): Promise<void> {
+  /** Looks up the next lesson on disk, and discards the result if another line was submitted in the meantime. */
+  async #offerLesson(submittedAt: number): Promise<void> {
     const lesson = await this.#nextLesson()
-    if (asked === this.#lines) this.#lesson = lesson
+    if (submittedAt === this.#submittedCount) this.#lesson = lesson
   }
 
-  heard({ type, verdict }: LabEvent): void {
+  onEvent({ type, verdict }: LabEvent): void {
     if (type === 'fault') {
       this.#checked = false
       this.#verdict = null
     }
     if (type !== 'check') return
     this.#checked = true
-    if (!this.#isJudging) return
-    const { verdict: word } = verdict as { readonly verdict: Word }
-    this.#verdict = WORST.find((one) => one === word || one === this.#verdict) ?? null
+    if (!this.#isFullCheck) return
+    const { verdict: latest } = verdict as { readonly verdict: VerdictName }
+    this.#verdict = VERDICTS_WORST_FIRST.find((candidate) => candidate === latest || candidate === this.#verdict) ?? null
   }
 }

@@ -1,132 +1,134 @@
-/** The transcript as it grows: from what is typed here, and from what the lab tells. */
+/** Accumulates the transcript from the user's commands and the lab's events. */
 
-import { attempt } from '../../lab/language/errors.ts'
+import { tryParse } from '../../lab/language/errors.ts'
 import { commandText, tokenize } from '../../lab/language/tokens.ts'
 import { isBookkeeping } from '../../lab/language/which-command.ts'
 import type { Answer, LabEvent } from '../../lab/types.ts'
-import { isEcho } from '../answer-text.ts'
-import { EventFlow } from '../event-flow.ts'
-import { knownLength } from '../known-length.ts'
-import type { Operation, Outcome } from '../pending.ts'
-import { joins } from './said-alike.ts'
-import type { CommandItem, Item } from './transcript.ts'
+import { isCommandEcho } from '../answer-text.ts'
+import { EventRateLimiter } from '../event-flow.ts'
+import { declaredDurationMs } from '../known-length.ts'
+import type { CommandOutcome, PendingCommand } from '../pending.ts'
+import { mergeEvent } from './said-alike.ts'
+import type { CommandItem, TranscriptItem } from './transcript.ts'
 
-/** Older ones are forgotten; `events.jsonl` has them all. */
-export const MAX_ITEMS = 2000
+/** Older items are dropped; `events.jsonl` keeps everything. */
+export const MAX_TRANSCRIPT_ITEMS = 2000
 
-/** A machine that has other work stands still for a moment all the time; below this it explains nothing. Milliseconds. */
-const LEAST_STALL_MS = 1000
+/** Shorter stalls are not shown: they are normal on a busy machine and explain nothing. */
+const MIN_STALL_MS = 1000
 
 export class TranscriptLog {
-  readonly #flow = new EventFlow()
-  #items: readonly Item[] = []
-  /** Items of commands that have not ended, by the operation they stand for. */
-  readonly #open = new Map<Operation, CommandItem>()
-  /** Commands that a guide's lab file gave in the person's name. */
-  #scripted: readonly Item[] = []
-  readonly #guided: (answer: Answer) => void
+  readonly #limiter = new EventRateLimiter()
+  #items: readonly TranscriptItem[] = []
+  /** The transcript item of each pending command. */
+  readonly #pending = new Map<PendingCommand, CommandItem>()
+  /** Pending commands that a lesson ran on the user's behalf. */
+  #scripted: readonly TranscriptItem[] = []
+  readonly #onScriptedAnswer: (answer: Answer) => void
 
-  /** `guided` hears the answer to each of those. */
-  constructor(guided: (answer: Answer) => void = () => {}) {
-    this.#guided = guided
+  /** `onScriptedAnswer` receives the result of each command that a lesson runs. */
+  constructor(onScriptedAnswer: (answer: Answer) => void = () => {}) {
+    this.#onScriptedAnswer = onScriptedAnswer
   }
 
-  /** Another array whenever something changed. */
-  get items(): readonly Item[] {
+  /** Immutable: every change produces a new array. */
+  get items(): readonly TranscriptItem[] {
     return this.#items
   }
 
-  begun(operation: Operation): void {
-    const item: CommandItem = { type: 'command', line: operation.line, sinceMs: operation.sinceMs, outcome: null }
-    this.#open.set(operation, item)
+  started(command: PendingCommand): void {
+    const item: CommandItem = { type: 'command', line: command.line, sinceMs: command.sinceMs, outcome: null }
+    this.#pending.set(command, item)
     this.#add(item)
   }
 
-  ended(operation: Operation, outcome: Outcome): void {
-    const item = this.#open.get(operation)
-    this.#open.delete(operation)
+  ended(command: PendingCommand, outcome: CommandOutcome): void {
+    const item = this.#pending.get(command)
+    this.#pending.delete(command)
     if (item !== undefined) this.#complete(item, outcome)
   }
 
-  /** `command`: one to be copied, behind the text. */
+  /** Adds a note, optionally followed by a shell command to copy. */
   note(text: string, command?: string): void {
     this.#add({ type: 'note', text, ...(command === undefined ? {} : { command }) })
   }
 
-  /** Answers whether there is anything new to see. */
-  hear(event: LabEvent, nowMs: number): boolean {
-    if (isEcho(event)) return this.#hearCommand(event, nowMs)
+  /** Returns whether the screen needs a redraw. */
+  addEvent(event: LabEvent, nowMs: number): boolean {
+    if (isCommandEcho(event)) return this.#addCommandEvent(event, nowMs)
     if (event.text === undefined || isSmallStall(event)) return false
-    const joined = joins(this.#items, event)
-    if (joined !== null) {
-      this.#items = this.#items.with(joined.at, joined.item)
+    const merged = mergeEvent(this.#items, event)
+    if (merged !== null) {
+      this.#items = this.#items.with(merged.at, merged.item)
       return true
     }
-    if (!this.#flow.admit(event, nowMs)) return false
+    if (!this.#limiter.admit(event, nowMs)) return false
     this.#add({ type: 'event', event, others: [] })
     return true
   }
 
-  /** Says how many events were kept back, once in a while. */
-  tell(nowMs: number): void {
-    const more = this.#flow.told(nowMs)
-    if (more > 0) this.#add({ type: 'note', text: `… and ${more} more events; the command events lists the newest` })
+  /** Adds a note with the number of rate-limited events, if one is due. */
+  reportSuppressed(nowMs: number): void {
+    const suppressed = this.#limiter.takeSuppressedCount(nowMs)
+    if (suppressed > 0) this.#add({ type: 'note', text: `… and ${suppressed} more events; the command events lists the newest` })
   }
 
-  /** What was typed here has its item already, and gets its answer from whoever asked. */
-  #hearCommand(event: LabEvent, nowMs: number): boolean {
+  /** Handles a command or answer event. Only a lesson's commands need a new item; typed ones are added by `started` and `ended`. */
+  #addCommandEvent(event: LabEvent, nowMs: number): boolean {
     if (event.author !== 'person') return false
     if (event.type === 'command') {
       const line = event.text ?? ''
-      const lengthMs = knownLength(line)
+      const lengthMs = declaredDurationMs(line)
       const run = lengthMs === null ? {} : { run: { fromMs: nowMs, lengthMs } }
-      if (event.scripted !== true) return lengthMs !== null && this.#runs(line, run)
-      const item: Item = { type: 'command', line, sinceMs: nowMs, ...run, outcome: null }
-      this.#scripted = [...this.#scripted, item].slice(-MAX_ITEMS)
+      if (event.scripted !== true) return lengthMs !== null && this.#markRunning(line, run)
+      const item: TranscriptItem = { type: 'command', line, sinceMs: nowMs, ...run, outcome: null }
+      this.#scripted = [...this.#scripted, item].slice(-MAX_TRANSCRIPT_ITEMS)
       if (!isBookkeeping(line)) this.#add(item)
       return true
     }
     if (event.scripted !== true) return false
-    const item = this.#scripted.find((one) => one.type === 'command' && one.line === event.command)
+    const item = this.#scripted.find((other) => other.type === 'command' && other.line === event.command)
     if (item === undefined || !isAnswer(event.answer)) return false
-    this.#scripted = this.#scripted.filter((one) => one !== item)
+    this.#scripted = this.#scripted.filter((other) => other !== item)
     if (event.answer.status !== 'ok' && !this.#items.includes(item)) this.#add(item)
     this.#complete(item, { type: 'answer', answer: event.answer })
-    this.#guided(event.answer)
+    this.#onScriptedAnswer(event.answer)
     return true
   }
 
-  /** The oldest command of this line that did not run yet does so now. */
-  #runs(line: string, run: Pick<CommandItem, 'run'>): boolean {
-    const [operation, item] = [...this.#open].find(([own, one]) => own.asked && one.run === undefined && tells(own.line, line)) ?? []
-    if (operation === undefined || item === undefined) return false
+  /** Starts the progress bar of the oldest matching command that is not running yet. */
+  #markRunning(line: string, run: Pick<CommandItem, 'run'>): boolean {
+    const [command, item] =
+      [...this.#pending].find(([candidate, other]) => candidate.asked && other.run === undefined && isSameCommand(candidate.line, line)) ??
+      []
+    if (command === undefined || item === undefined) return false
     const running = { ...item, ...run }
-    this.#open.set(operation, running)
-    this.#items = this.#items.map((one) => (one === item ? running : one))
+    this.#pending.set(command, running)
+    this.#items = this.#items.map((other) => (other === item ? running : other))
     return true
   }
 
-  #complete(item: Item, outcome: Outcome): void {
+  #complete(item: TranscriptItem, outcome: CommandOutcome): void {
     if (item.type !== 'command') return
-    const done: Item = { ...item, outcome }
-    this.#items = this.#items.map((one) => (one === item ? done : one))
+    const done: TranscriptItem = { ...item, outcome }
+    this.#items = this.#items.map((other) => (other === item ? done : other))
   }
 
-  #add(item: Item): void {
-    this.#items = [...this.#items, item].slice(-MAX_ITEMS)
+  #add(item: TranscriptItem): void {
+    this.#items = [...this.#items, item].slice(-MAX_TRANSCRIPT_ITEMS)
   }
 }
 
-/** Whether the lab's words for a command are those of the line that was typed. */
-function tells(typed: string, told: string): boolean {
-  if (typed === told) return true
-  if (!typed.includes(told)) return false
-  const line = attempt(() => tokenize(typed))
-  return line.ok && commandText(typed, line.value.tokens) === told
+/** Whether the command text that the lab reported corresponds to the typed line. */
+function isSameCommand(typed: string, reported: string): boolean {
+  if (typed === reported) return true
+  if (!typed.includes(reported)) return false
+  const line = tryParse(() => tokenize(typed))
+  return line.ok && commandText(typed, line.value.tokens) === reported
 }
 
 export function isSmallStall({ type, ms }: LabEvent): boolean {
-  return type === 'stall' && typeof ms === 'number' && ms < LEAST_STALL_MS
+  return type === 'stall' && typeof ms === 'number' && ms < MIN_STALL_MS
 }
 
 export function isAnswer(value: unknown): value is Answer {

@@ -1,69 +1,69 @@
-/** What was typed, what came of it, and what happened meanwhile: a bounded list from which the newest rows are drawn at any width. */
+/** Renders the transcript of commands, results and events, wrapped to any width. */
 
 import { ellipsize, printable, textWidth } from '../../lab/execute/text-width.ts'
-import { forPeople } from '../../lab/language/answers.ts'
-import { leftToHappen } from '../../lab/language/which-command.ts'
+import { rephraseForDisplay } from '../../lab/language/answers.ts'
+import { mayStillHappenSuffix } from '../../lab/language/which-command.ts'
 import type { LabEvent } from '../../lab/types.ts'
-import { aboutCommand, answerTones, errorText, foldedText, LONGEST_COMMAND } from '../answer-rows.ts'
+import { answerTones, commandErrorText, labelCommand, MAX_COMMAND_CELLS, wrapToRows } from '../answer-rows.ts'
 import { answerText } from '../answer-text.ts'
-import type { Outcome } from '../pending.ts'
-import { type Row, rowWidth, type Span, type Style, span, type Tone } from '../style.ts'
-import { barSpans } from './draw/bar.ts'
-import { joinedText } from './said-alike.ts'
-import { healthTones, sign } from './signs.ts'
+import type { CommandOutcome } from '../pending.ts'
+import { rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style.ts'
+import { progressBarSpans } from './draw/bar.ts'
+import { mergedEventText } from './said-alike.ts'
+import { glyphFor, healthTones } from './signs.ts'
 import type { Area } from './types.ts'
-import { filterOf } from './views/filter.ts'
+import { parseRowFilter } from './views/filter.ts'
 
-/** Rows of one item; the rest is counted. */
+/** Maximum rows per item; the rest are only counted. */
 const MAX_ITEM_ROWS = 400
 const BAR_CELLS = 20
-const LEAST_BAR_CELLS = 4
+const MIN_BAR_CELLS = 4
 
 export interface CommandItem {
   readonly type: 'command'
   readonly line: string
   readonly sinceMs: number
-  /** There once it runs, if it is known how long that takes. */
+  /** Set once the command is running, if its duration is known in advance. */
   readonly run?: { readonly fromMs: number; readonly lengthMs: number }
-  readonly outcome: Outcome | null
+  readonly outcome: CommandOutcome | null
 }
 
 export interface EventItem {
   readonly type: 'event'
   readonly event: LabEvent
-  /** Nodes that said the same a moment later, in the order they did. */
+  /** Other nodes that reported the same event, in order of arrival. */
   readonly others: readonly string[]
 }
 
-export type Item =
+export type TranscriptItem =
   | CommandItem
   | EventItem
-  /** `command`: to be copied from the end of it. */
+  /** `command` is a shell command to copy, shown after the text. */
   | { readonly type: 'note'; readonly text: string; readonly command?: string }
 
 export interface TranscriptView {
-  /** Rows between the newest row and the last one shown. */
+  /** Scroll offset, in rows from the end. */
   readonly back: number
-  /** Words that all must occur, `!word` must not. */
+  /** Words that must all occur; `!word` must not occur. */
   readonly filter: string
   readonly nowMs: number
 }
 
 /**
- * The rows that end `back` rows before the newest. Answers them and how far back they really are: nobody scrolls beyond the beginning. `hidden`: rows
- * of the newest command, or of its answer, that had no room above them.
+ * Returns the visible rows and the scroll offset, clamped to the transcript's length. `hidden` counts the rows of the newest command that
+ * were cut off at the top.
  */
 export function transcriptRows(
-  items: readonly Item[],
+  items: readonly TranscriptItem[],
   view: TranscriptView,
   area: Area,
   style: Style,
-): { readonly rows: readonly Row[]; readonly back: number; readonly hidden: number } {
-  const shown = filtered(items, view)
+): { readonly rows: readonly StyledRow[]; readonly back: number; readonly hidden: number } {
+  const shown = applyFilter(items, view)
   const wanted = area.rows + view.back
-  const blocks: (readonly Row[])[] = []
+  const blocks: (readonly StyledRow[])[] = []
   let count = 0
-  let oldest: Item | undefined
+  let oldest: TranscriptItem | undefined
   for (let at = shown.length - 1; at >= 0 && count < wanted; at--) {
     const item = shown[at]
     if (item === undefined) break
@@ -80,148 +80,162 @@ export function transcriptRows(
   return { rows: all.slice(from, end), back, hidden: isNewest ? from : 0 }
 }
 
-/**
- * How far back the rows in sight are once `items` have become `now`: what is read stays where it is, whatever comes below it.
- */
-export function heldBack(items: readonly Item[], now: readonly Item[], view: TranscriptView, columns: number, style: Style): number {
-  if (view.back === 0 || items === now) return view.back
-  const [before, after] = [filtered(items, view), filtered(now, view)]
-  const heightOf = (item: Item): number => itemRows(item, view.nowMs, columns, style).length
+/** Returns the scroll offset that keeps the same rows visible after `items` has changed to `newItems`. */
+export function anchoredScrollOffset(
+  items: readonly TranscriptItem[],
+  newItems: readonly TranscriptItem[],
+  view: TranscriptView,
+  columns: number,
+  style: Style,
+): number {
+  if (view.back === 0 || items === newItems) return view.back
+  const [before, after] = [applyFilter(items, view), applyFilter(newItems, view)]
+  const heightOf = (item: TranscriptItem): number => itemRows(item, view.nowMs, columns, style).length
   let height = 0
   for (const item of before.toReversed()) {
     height += heightOf(item)
-    // Below what is in sight, or completed since and therefore another one.
+    // Skip items below the viewport, and items that have been replaced since (completed commands).
     const at = height <= view.back ? -1 : after.lastIndexOf(item)
-    if (at >= 0) return view.back + after.slice(at).reduce((sum, one) => sum + heightOf(one), 0) - height
+    if (at >= 0) return view.back + after.slice(at).reduce((sum, later) => sum + heightOf(later), 0) - height
   }
   return view.back
 }
 
-function filtered(items: readonly Item[], { filter }: TranscriptView): readonly Item[] {
-  const wants = filterOf(filter)
-  return wants === null ? items : items.filter((item) => wants([], itemText(item)))
+function applyFilter(items: readonly TranscriptItem[], { filter }: TranscriptView): readonly TranscriptItem[] {
+  const matches = parseRowFilter(filter)
+  return matches === null ? items : items.filter((item) => matches([], itemText(item)))
 }
 
-function itemText(item: Item): string {
+function itemText(item: TranscriptItem): string {
   switch (item.type) {
     case 'command':
       return `${item.line} ${item.outcome?.type === 'answer' ? answerText(item.line, item.outcome.answer).lines.join(' ') : ''}`
     case 'event':
-      return joinedText(item)
+      return mergedEventText(item)
     case 'note':
       return `${item.text} ${item.command ?? ''}`
   }
 }
 
-interface Drawn {
+interface RenderedItem {
   readonly columns: number
   readonly style: Style
-  readonly rows: readonly Row[]
+  readonly rows: readonly StyledRow[]
 }
 
-/** What is drawn of an item changes only with the screen: a value of 64 kB is not measured again for every frame. */
-const drawn = new WeakMap<Item, Drawn>()
+/** Caches rendered items by width and style, so that a 64 kB value is not measured on every frame. */
+const renderCache = new WeakMap<TranscriptItem, RenderedItem>()
 
-function itemRows(item: Item, nowMs: number, columns: number, style: Style): readonly Row[] {
-  if (item.type === 'command' && item.outcome === null) return rowsOf(item, nowMs, columns, style)
-  const known = drawn.get(item)
-  if (known?.columns === columns && known.style === style) return known.rows
-  const rows = rowsOf(item, nowMs, columns, style)
-  drawn.set(item, { columns, style, rows })
+function itemRows(item: TranscriptItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {
+  if (item.type === 'command' && item.outcome === null) return renderItem(item, nowMs, columns, style)
+  const cached = renderCache.get(item)
+  if (cached?.columns === columns && cached.style === style) return cached.rows
+  const rows = renderItem(item, nowMs, columns, style)
+  renderCache.set(item, { columns, style, rows })
   return rows
 }
 
-function rowsOf(item: Item, nowMs: number, columns: number, style: Style): readonly Row[] {
+function renderItem(item: TranscriptItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {
   switch (item.type) {
     case 'command':
       return commandRows(item, nowMs, columns, style)
     case 'event':
       return eventRows(item, columns, style)
     case 'note':
-      return bounded(foldedText(item.command === undefined ? [item.text] : aboutCommand(item.text, item.command, columns), columns, 'dim'))
+      return limitRows(
+        wrapToRows(item.command === undefined ? [item.text] : labelCommand(item.text, item.command, columns), columns, 'dim'),
+      )
   }
 }
 
-/** A command completes in place: beside it where there is room, below it where not. */
-function commandRows(item: CommandItem, nowMs: number, columns: number, style: Style): readonly Row[] {
+/** Shows the result beside the command if it fits, or else below it. */
+function commandRows(item: CommandItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {
   const { line, outcome } = item
-  const head = [span(`${sign('prompt', style)} `, 'accent'), span(ellipsize(printable(line), LONGEST_COMMAND), 'bold')]
+  const head = [span(`${glyphFor('prompt', style)} `, 'accent'), span(ellipsize(printable(line), MAX_COMMAND_CELLS), 'bold')]
   if (outcome === null) return [[...head, span('  '), ...waitingSpans(item, nowMs, columns - rowWidth(head) - 2, style)]]
   const { lines, tone, aside } = outcomeText(line, outcome)
   const only = lines.length === 1 ? (lines[0] ?? '') : null
-  const arrow = span(`  ${sign('answer', style)} `, 'dim')
+  const arrow = span(`  ${glyphFor('answer', style)} `, 'dim')
   const tail = aside === '' ? [] : [span(`  ${aside}`, 'dim')]
   if (only !== null) {
-    const beside = [...head, arrow, span(only, tone), ...tail]
-    if (rowWidth(beside) <= columns) return [beside]
+    const oneRow = [...head, arrow, span(only, tone), ...tail]
+    if (rowWidth(oneRow) <= columns) return [oneRow]
     if (textWidth(only) + 2 <= columns)
       return [
         [...head, ...tail],
         [span('  '), span(only, tone)],
       ]
   }
-  return bounded([[...head, ...tail], ...foldedText(lines, columns - 2, tone).map((row): Row => [span('  '), ...row])])
+  return limitRows([[...head, ...tail], ...wrapToRows(lines, columns - 2, tone).map((row): StyledRow => [span('  '), ...row])])
 }
 
-/** How much is left where that is known, else how long it has taken. */
+/** Shows a progress bar if the command's duration is known, or else the elapsed time. */
 function waitingSpans({ sinceMs, run }: CommandItem, nowMs: number, room: number, style: Style): readonly Span[] {
   const leftMs = run === undefined ? 0 : run.fromMs + run.lengthMs - nowMs
   if (run !== undefined && leftMs > 0) {
     const left = `${Math.ceil(leftMs / 1000)} s left`
     const cells = Math.min(BAR_CELLS, room - left.length - 1)
-    const bar = cells < LEAST_BAR_CELLS ? [] : [...barSpans(1 - leftMs / run.lengthMs, cells, style), span(' ')]
+    const bar = cells < MIN_BAR_CELLS ? [] : [...progressBarSpans(1 - leftMs / run.lengthMs, cells, style), span(' ')]
     return [...bar, span(left, 'accent')]
   }
   const seconds = Math.floor((nowMs - sinceMs) / 1000)
-  return [span(`${sign('pending', style)}${seconds < 1 ? '' : ` ${seconds} s`}`, 'accent')]
+  return [span(`${glyphFor('pending', style)}${seconds < 1 ? '' : ` ${seconds} s`}`, 'accent')]
 }
 
-function outcomeText(line: string, outcome: Outcome): { readonly lines: readonly string[]; readonly tone: Tone; readonly aside: string } {
+function outcomeText(
+  line: string,
+  outcome: CommandOutcome,
+): { readonly lines: readonly string[]; readonly tone: Tone; readonly aside: string } {
   switch (outcome.type) {
     case 'answer': {
       const { lines, aside } = answerText(line, outcome.answer)
-      return { lines: outcome.answer.status === 'ok' ? lines : lines.map(forPeople), aside, tone: answerTones[outcome.answer.status] }
+      return {
+        lines: outcome.answer.status === 'ok' ? lines : lines.map(rephraseForDisplay),
+        aside,
+        tone: answerTones[outcome.answer.status],
+      }
     }
     case 'lines':
       return { lines: outcome.lines.map(printable), tone: 'plain', aside: '' }
     case 'error':
-      return { lines: [printable(errorText(outcome.error))], tone: 'bad', aside: '' }
+      return { lines: [printable(commandErrorText(outcome.error))], tone: 'bad', aside: '' }
     case 'stopped':
       return {
-        lines: [outcome.asked ? `unknown stopped: you stopped waiting${leftToHappen(line)}` : 'refused: stopped before it began'],
+        lines: [outcome.asked ? `unknown stopped: you stopped waiting${mayStillHappenSuffix(line)}` : 'refused: stopped before it began'],
         tone: 'warn',
         aside: '',
       }
   }
 }
 
-/** When and what; those that tell of health carry its sign and colour. */
-function eventRows(item: EventItem, columns: number, style: Style): readonly Row[] {
+/** Renders an event as its time, a glyph and the wrapped text. */
+function eventRows(item: EventItem, columns: number, style: Style): readonly StyledRow[] {
   const { event } = item
   const at = `${(event.time / 1e9).toFixed(1)}s`.padStart(8)
-  const text = printable(joinedText(item)).replaceAll('\n', ' ')
-  const { mark, tone } = eventLook(event, style)
-  const words = foldedText([text], columns - at.length - 3, tone)
-  return words.map(
-    (row, index): Row =>
+  const text = printable(mergedEventText(item)).replaceAll('\n', ' ')
+  const { mark, tone } = eventMark(event, style)
+  const textRows = wrapToRows([text], columns - at.length - 3, tone)
+  return textRows.map(
+    (row, index): StyledRow =>
       index === 0 ? [span(`${at} `, 'dim'), span(`${mark} `, tone), ...row] : [span(' '.repeat(at.length + 3)), ...row],
   )
 }
 
-function eventLook(event: LabEvent, style: Style): { readonly mark: string; readonly tone: Tone } {
+function eventMark(event: LabEvent, style: Style): { readonly mark: string; readonly tone: Tone } {
   if (event.type === 'health' && event.which === 'observed' && isHealth(event.state))
-    return { mark: sign(event.state, style), tone: healthTones[event.state] }
-  if (event.type === 'finding' || event.type === 'broken' || event.failed === true) return { mark: sign('unhealthy', style), tone: 'bad' }
-  if (event.type === 'fault') return { mark: sign('fault', style), tone: 'warn' }
-  if (event.type === 'undone') return { mark: sign('undone', style), tone: 'good' }
-  return { mark: sign('dot', style), tone: 'dim' }
+    return { mark: glyphFor(event.state, style), tone: healthTones[event.state] }
+  if (event.type === 'finding' || event.type === 'broken' || event.failed === true)
+    return { mark: glyphFor('unhealthy', style), tone: 'bad' }
+  if (event.type === 'fault') return { mark: glyphFor('fault', style), tone: 'warn' }
+  if (event.type === 'undone') return { mark: glyphFor('undone', style), tone: 'good' }
+  return { mark: glyphFor('dot', style), tone: 'dim' }
 }
 
 function isHealth(state: unknown): state is keyof typeof healthTones {
   return state === 'healthy' || state === 'degraded' || state === 'unhealthy'
 }
 
-function bounded(rows: readonly Row[]): readonly Row[] {
+function limitRows(rows: readonly StyledRow[]): readonly StyledRow[] {
   if (rows.length <= MAX_ITEM_ROWS) return rows
   return [...rows.slice(0, MAX_ITEM_ROWS - 1), [span(`  and ${rows.length - MAX_ITEM_ROWS + 1} more rows`, 'dim')]]
 }

@@ -1,12 +1,12 @@
-/** The seams of the full-screen lab: where its picture comes from, what a view is, and what may stand beside the lab. */
+/** The extension points of the full-screen lab: scene source, views and lesson guide. */
 import type { Scene } from '../../stream/scene.ts'
 import type { Key } from '../keys.ts'
-import type { Row, Style } from '../style.ts'
+import type { Style, StyledRow } from '../style.ts'
 
-/** Where the picture comes from: a running lab, or a recorded run under somebody's thumb. */
+/** Supplies the scene, from a running lab or from a recording. */
 export interface SceneSource {
   readonly scene: Scene
-  /** Answers how to stop listening. */
+  /** Returns a function that unsubscribes. */
   listen(changed: () => void): () => void
 }
 
@@ -15,77 +15,76 @@ export interface Area {
   readonly rows: number
 }
 
-/** What a person did to a view; each view has its own. */
+/** The scroll position, filter and selection of one view. */
 export interface ViewState {
-  /** Rows the view was moved by, away from where it begins (`BodyView.begins`); 0 is there. More than `extent` counts as `extent`. */
+  /** Rows scrolled from the view's anchor (`BodyView.begins`). Values above `extent` are clamped. */
   readonly scroll: number
-  /** What was typed behind `/`: words that all must occur, `!word` must not. Empty: everything. */
+  /** The text typed after `/`: words that must all occur, while `!word` must not. Empty matches everything. */
   readonly filter: string
-  /** The chosen node. */
+  /** The selected node. */
   readonly node: string | null
 }
 
-/** A view replaces the body of the screen while it is chosen by its digit. A pure function from picture to rows: it keeps nothing. */
+/** A stateless view, selected by its digit, that replaces the body of the screen. */
 export interface BodyView {
   readonly digit: string
-  /** One word: `messages`. */
+  /** A short name, such as `messages`. */
   readonly name: string
-  /** What it shows, for help. */
+  /** The description shown in help. */
   readonly help: string
-  /** It shows what the nodes keep, and bears the name that the mode gives that; `name` and `help` are for a mode that gives none. */
+  /** Set if the mode supplies the view's name and help text. `name` and `help` are then fallbacks. */
   readonly ofMode?: true
-  /** Where it stands while nobody scrolls: `bottom` for those whose newest row is the last. */
+  /** The end at which the unscrolled view is anchored: `bottom` if the newest row is last. */
   readonly begins: 'top' | 'bottom'
-  /** How far it can be scrolled. As much work as `rows`: for a key, not for a frame. */
+  /** Returns the maximum scroll offset. This costs as much as `rows`, so call it per key press, not per frame. */
   extent(scene: Scene, state: ViewState, area: Area, style: Style): number
-  /** Exactly `area.rows` rows or fewer, each at most `area.columns` cells wide. */
-  rows(scene: Scene, state: ViewState, area: Area, style: Style): readonly Row[]
+  /** Returns at most `area.rows` rows, each at most `area.columns` cells wide. */
+  rows(scene: Scene, state: ViewState, area: Area, style: Style): readonly StyledRow[]
 }
 
-/** A lab file beside the live cluster, as `play` has it. It takes a share of the screen, and keys on an empty prompt while it asks something. */
+/** A pane that guides the user through a lesson beside the live cluster. It gets the first chance to handle keys on an empty prompt. */
 export interface Guide {
-  rows(area: Area, style: Style): readonly Row[]
-  /** What the prompt offers in its ghost text on an empty line, null for nothing. */
+  rows(area: Area, style: Style): readonly StyledRow[]
+  /** The command to suggest on an empty prompt, or null. */
   readonly ghost: string | null
-  /** The digit of the view that it wants in sight now; null for none. */
+  /** The digit of the view that the lesson wants to show, or null. */
   readonly view?: string | null
-  /** A digit answers a question now, and chooses no view. */
+  /** Whether digits currently answer a question instead of selecting a view. */
   readonly takesDigits?: boolean
-  /** For the bottom row: `Enter runs the next step · e explains`. */
+  /** Key hints for the bottom row, such as `Enter runs the next step · e explains`. */
   readonly keys: string
-  /** A key on an empty prompt. True: it was for the guide, the prompt shall not have it. */
+  /** Offers a key pressed on an empty prompt. Returns true if the guide consumed it. */
   key(key: Key): boolean
-  /** A line that was typed and entered, whole. True: it was for the guide, the lab shall not have it. */
+  /** Offers a submitted line. Returns true if the guide consumed it, so that the lab must not run it. */
   line(text: string): boolean
-  /** ctrl-c with nothing to clear. True: the guide had something running and stopped it, so no command of the person's is stopped. */
+  /** Offers a ctrl-c on an empty line. Returns true if the guide stopped a step, so that the user's commands keep running. */
   interrupt(): boolean
-  /** Answers how to stop listening. */
+  /** Returns a function that unsubscribes. */
   listen(changed: () => void): () => void
-  /** The last lines of the summary after the screen is left. */
+  /** Lines to append to the exit summary. */
   summary(): readonly string[]
 }
 
-export interface Lessons {
-  /** Why there is none of that name, or null. */
+export interface LessonCatalog {
+  /** Returns an error message if there is no such lesson, or else null. */
   whyNot(name: string): Promise<string | null>
-  /** The one to take next, unless all are finished. */
+  /** Returns the next lesson to take, or null if all are finished. */
   next(): Promise<string | null>
 }
 
-export interface ScreenOptions {
-  /** What the picture is drawn from, and who tells that there is a new one. */
+export interface LabScreenOptions {
   readonly source: SceneSource
   readonly history: readonly string[]
   readonly style: Style
-  /** Commands that the screen answers itself, as lines; beside `quit`. */
+  /** Commands other than `quit` that the screen handles itself; each returns its output lines. */
   readonly locals: ReadonlyMap<string, () => Promise<readonly string[]>>
   readonly views: readonly BodyView[]
-  /** What stands beside the lab, if anything. */
+  /** The lesson pane, if any. */
   readonly guide: Guide | null
-  readonly lessons: Lessons
+  readonly lessons: LessonCatalog
   /** Called with each submitted line. */
   remember(line: string): void
-  /** Hears what could not be drawn; nothing is drawn from then on. */
+  /** Called with any render error. Nothing is drawn afterwards. */
   failed(error: unknown): void
   /** Monotonic milliseconds. */
   now(): number

@@ -1,14 +1,14 @@
-/** What a view is called in the mode that runs, and what it shows there. */
-import type { Banner } from '../../modes/mode.ts'
+/** The name and help text of a view in the current mode. */
+import type { ModeBanner } from '../../modes/mode.ts'
 import type { BodyView } from './types.ts'
 
-export function viewWords({ name, help, ofMode }: BodyView, banner: Banner | null): Pick<BodyView, 'name' | 'help'> {
-  const own = ofMode === true ? banner?.keeps : undefined
-  return own === undefined ? { name, help } : { name: own.word, help: own.means }
+export function viewLabels({ name, help, ofMode }: BodyView, banner: ModeBanner | null): Pick<BodyView, 'name' | 'help'> {
+  const modeLabels = ofMode === true ? banner?.keeps : undefined
+  return modeLabels === undefined ? { name, help } : { name: modeLabels.word, help: modeLabels.means }
 }
 
-/** For help: `4 log`, and what it shows. */
-export function viewLine(view: BodyView, banner: Banner | null): readonly [what: string, means: string] {
-  const { name, help } = viewWords(view, banner)
+/** Returns a view's help entry: a label such as `4 log`, and its description. */
+export function viewHelpEntry(view: BodyView, banner: ModeBanner | null): readonly [what: string, means: string] {
+  const { name, help } = viewLabels(view, banner)
   return [`${view.digit} ${name}`, help]
 }

@@ -1,27 +1,27 @@
-/** Stands in for the `widest-line` that Ink measures with: one rule for widths on the whole screen, and each text is measured once. */
+/** Replaces Ink's `widest-line` dependency in the bundle, so that the whole screen uses one width function and results are cached. */
 import { textWidth } from '../../lab/execute/text-width.ts'
 
-/** Texts remembered; those not asked for lately go. */
-const REMEMBERED = 4000
-const STYLES = /\x1b\[[0-9;]*m/g
+/** Total capacity of the two cache generations; texts not used recently are evicted. */
+const CACHE_SIZE = 4000
+const SGR_SEQUENCES = /\x1b\[[0-9;]*m/g
 
 let young = new Map<string, number>()
 let old = new Map<string, number>()
 
-/** Cells of the widest of its lines, styles not counted. */
+/** Returns the width in cells of the text's widest line, ignoring escape sequences. */
 export default function widestRow(text: string): number {
-  const known = young.get(text)
-  if (known !== undefined) return known
-  const width = old.get(text) ?? measured(text)
+  const cached = young.get(text)
+  if (cached !== undefined) return cached
+  const width = old.get(text) ?? measure(text)
   young.set(text, width)
-  if (young.size > REMEMBERED / 2) {
+  if (young.size > CACHE_SIZE / 2) {
     old = young
     young = new Map()
   }
   return width
 }
 
-function measured(text: string): number {
-  const plain = text.replace(STYLES, '')
+function measure(text: string): number {
+  const plain = text.replace(SGR_SEQUENCES, '')
   return plain.includes('\n') ? plain.split('\n').reduce((widest, line) => Math.max(widest, textWidth(line)), 0) : textWidth(plain)
 }

@@ -34,8 +34,8 @@ class Monitor implements Machine {
 /** Keeps Raft's name, since clients and load look theirs up in the registry. */
 export const monitored: Mode = {
   ...raft,
-  settings: [...raft.settings, { name: 'tally', kind: 'count', fallback: '1', live: true, help: 'the monitor counts each change' }],
-  helperKinds: [{ letter: 'v', name: 'monitor', disk: true }],
+  settings: [...raft.settings, { name: 'tally', kind: 'count', defaultValue: '1', live: true, help: 'the monitor counts each change' }],
+  helperKinds: [{ letter: 'v', name: 'monitor', hasDisk: true }],
   helpers: () => ['v0'],
   createHelper: () => new Monitor(),
 }

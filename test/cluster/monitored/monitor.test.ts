@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
-import { readLifeRecords } from '../../../src/cluster/life-record.ts'
+import { readIncarnationRecords } from '../../../src/cluster/life-record.ts'
 import type { Mode } from '../../../src/modes/mode.ts'
 import { openReal, watch } from '../real.ts'
 import { until } from '../until.ts'
@@ -49,7 +49,7 @@ test('what it counted outlives kill, power cut and restart, and not a wipe', asy
   expect(cluster.lostDisk('v0')).toBe(true)
   await cluster.restart(['v0'])
   expect(await ask(cluster)).toEqual({ counted: 0, lostDisk: true, incarnation: 4 })
-  expect(readLifeRecords(runDir).get('v0')).toMatchObject({ incarnation: 4, lostDisk: true, hasFiles: true })
+  expect(readIncarnationRecords(runDir).get('v0')).toMatchObject({ incarnation: 4, lostDisk: true, hasFiles: true })
 })
 
 test('its disk fills and fails, its log is damaged, and a folder that somebody deletes is a lost disk', async () => {
@@ -78,10 +78,10 @@ test('a cluster that goes on gives it its data and its next life, also after one
   const { cluster, runDir } = await openReal(1, { mode: monitored, command })
   await count(cluster)
   await cluster.close()
-  const without = await openReal(1, { mode: { ...monitored, helpers: () => [] }, command, runDir, before: readLifeRecords(runDir) })
+  const without = await openReal(1, { mode: { ...monitored, helpers: () => [] }, command, runDir, before: readIncarnationRecords(runDir) })
   expect(without.cluster.helperIds).toEqual([])
   await without.cluster.close()
-  const before = readLifeRecords(runDir)
+  const before = readIncarnationRecords(runDir)
   expect(before.get('v0')).toMatchObject({ incarnation: 1, left: true })
   const again = await openReal(1, { mode: monitored, command, runDir, before })
   expect(await ask(again.cluster)).toEqual({ counted: 1, lostDisk: false, incarnation: 2 })
@@ -104,16 +104,16 @@ test('of three each has a disk of its own', async () => {
 
 test('clients do not go through it: without it the cluster stays healthy, and what its absence means the mode predicts', async () => {
   const real = await openReal(1, { mode: monitored, command })
-  const predict: Mode['predict'] = ({ helpersDown, up }) => ({
+  const predict: Mode['predictHealth'] = ({ helpersDown, isUp: up }) => ({
     state: helpersDown.length === 0 ? 'healthy' : 'degraded',
     uncertain: false,
     spare: 0,
     why: `down: ${helpersDown.join()}, up: ${up('v0')}`,
   })
-  const health = await watch(real, [], { mode: { ...monitored, predict } })
+  const health = await watch(real, [], { mode: { ...monitored, predictHealth: predict } })
   await until('it is healthy', () => health.healthy)
   await real.cluster.kill(['v0'])
-  health.changed()
+  health.onFaultsChanged()
   expect(health.predicted).toMatchObject({ state: 'degraded', why: 'down: v0, up: false' })
   // By answers to questions asked after the kill.
   await until('it is healthy still', () => health.healthy)

@@ -2,13 +2,13 @@ import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { readAnyHistory } from '../../../src/history/file/any-history.ts'
+import { importHistory } from '../../../src/history/file/any-history.ts'
 import { type Entry, ednEntry, printed } from './write.ts'
 
 const read = (bytes: string | Buffer, size = 1 << 16) => {
   const all = Buffer.from(bytes)
   const pieces = Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.subarray(at * size, (at + 1) * size))
-  return readAnyHistory(Readable.from(pieces), 'h')
+  return importHistory(Readable.from(pieces), 'h')
 }
 const refusal = async (text: string | Buffer): Promise<string> => {
   const history = await read(text).catch((error: Error) => error)

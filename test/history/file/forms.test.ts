@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { BadHistory } from '../../../src/history/bad-history.ts'
-import { exactNumber } from '../../../src/history/file/exact-number.ts'
-import { FormStream } from '../../../src/history/file/form-stream.ts'
-import { BadForm, type Dialect, FormReader, Unfinished } from '../../../src/history/file/forms.ts'
-import { plainJson } from '../../../src/history/file/values.ts'
+import { parseExactNumber } from '../../../src/history/file/exact-number.ts'
+import { EntryStream } from '../../../src/history/file/form-stream.ts'
+import { BadForm, type HistoryDialect, JsonEdnReader, Unfinished } from '../../../src/history/file/forms.ts'
+import { toPlainJson } from '../../../src/history/file/values.ts'
 import { edn } from './write.ts'
 
 const RUNS = { seed: 7, numRuns: 300 }
-const read = (text: string, dialect: Dialect): unknown => new FormReader(`${text}\n`, dialect).value()
+const read = (text: string, dialect: HistoryDialect): unknown => new JsonEdnReader(`${text}\n`, dialect).value()
 
 /** Numbers that JavaScript keeps: others become text, which has tests of its own. */
 const scalar = fc.oneof(fc.string({ unit: 'grapheme' }), fc.maxSafeInteger(), fc.boolean(), fc.constant(null))
@@ -44,16 +44,16 @@ describe('values', () => {
   test('a text that ends too early is unfinished, wherever it was cut', () => {
     const whole = '{:process 0, :type :ok, :value ["a\\n\\u00e5" #{1 2} \\} nil] #_ (x) ; end\n}'
     for (let at = 0; at < whole.length; at++)
-      expect(() => new FormReader(whole.slice(0, at), 'edn').value(), whole.slice(0, at)).toThrow(Unfinished)
-    expect(plainJson(read(whole, 'edn'))).toEqual({ process: 0, type: ':ok', value: ['a\nå', [1, 2], '\\}', null] })
+      expect(() => new JsonEdnReader(whole.slice(0, at), 'edn').value(), whole.slice(0, at)).toThrow(Unfinished)
+    expect(toPlainJson(read(whole, 'edn'))).toEqual({ process: 0, type: ':ok', value: ['a\nå', [1, 2], '\\}', null] })
   })
 
   test('whatever stands there, it is a value, unfinished or refused', () => {
     const signs = fc.string({ unit: fc.constantFrom(...'[](){}#_"\\:;,^\'/ \n01.eN-x~@`'), maxLength: 30 })
     fc.assert(
-      fc.property(signs, fc.constantFrom<Dialect>('json', 'edn'), (text, dialect) => {
+      fc.property(signs, fc.constantFrom<HistoryDialect>('json', 'edn'), (text, dialect) => {
         try {
-          new FormReader(text, dialect).value()
+          new JsonEdnReader(text, dialect).value()
         } catch (error) {
           expect(error instanceof Unfinished || error instanceof BadForm).toBe(true)
         }
@@ -84,7 +84,7 @@ describe('numbers', () => {
     const digits = fc.tuple(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), fc.bigInt({ min: -5n, max: 5n }))
     fc.assert(
       fc.property(digits, ([one, step]) => {
-        expect(String(exactNumber(String(one))) === String(exactNumber(String(one + step)))).toBe(step === 0n)
+        expect(String(parseExactNumber(String(one))) === String(parseExactNumber(String(one + step)))).toBe(step === 0n)
       }),
       RUNS,
     )
@@ -94,11 +94,11 @@ describe('numbers', () => {
     fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true, min: -(2 ** 53), max: 2 ** 53 }), (given) => {
         fc.pre(Number.isSafeInteger(given) || !Number.isInteger(given))
-        expect(exactNumber(JSON.stringify(given))).toBe(given === 0 ? 0 : given)
+        expect(parseExactNumber(JSON.stringify(given))).toBe(given === 0 ? 0 : given)
       }),
       RUNS,
     )
-    expect(['1.50', '1e3', '007', '9007199254740993', '1e999999999', 'x'].map(exactNumber)).toEqual([
+    expect(['1.50', '1e3', '007', '9007199254740993', '1e999999999', 'x'].map(parseExactNumber)).toEqual([
       1.5,
       1000,
       7,
@@ -110,9 +110,9 @@ describe('numbers', () => {
 })
 
 describe('a stream of entries', () => {
-  const entries = (pieces: readonly string[], dialect: Dialect) => {
+  const entries = (pieces: readonly string[], dialect: HistoryDialect) => {
     const found: [unknown, number][] = []
-    const stream = new FormStream(dialect, 'h', (entry, line) => found.push([entry, line]))
+    const stream = new EntryStream(dialect, 'h', (entry, line) => found.push([entry, line]))
     for (const piece of pieces) stream.push(piece)
     return { found, rest: stream.end() }
   }

@@ -4,7 +4,7 @@
  */
 import { assert } from '../../../src/machine/assert.ts'
 import { emptyOutput, type Machine, type Message, type Output, type StepInput } from '../../../src/machine/contract.ts'
-import { USUAL_WORDS } from '../../../src/modes/lead-words.ts'
+import { DEFAULT_LEADER_LABELS } from '../../../src/modes/lead-words.ts'
 import type { Mode } from '../../../src/modes/mode.ts'
 
 export const PATIENCE_US = 1_000_000
@@ -84,7 +84,7 @@ class ToyNode implements Machine {
       return
     }
     if (message.type === 'lead') {
-      output.events.push({ type: USUAL_WORDS.event })
+      output.events.push({ type: DEFAULT_LEADER_LABELS.event })
       return
     }
     if (message.type === 'forget') {
@@ -130,9 +130,9 @@ export const toyMode: Mode = {
   createClient: () => new ToyNode(),
   helpers: () => ['b0'],
   createHelper: () => new ToyHelper(),
-  predict: () => ({ state: 'healthy', uncertain: false, spare: 0, why: 'a toy' }),
+  predictHealth: () => ({ state: 'healthy', uncertain: false, spare: 0, why: 'a toy' }),
   subjects: [],
   summarize: () => ({ leader: null, term: null, concern: { kind: 'unclear', why: 'nobody leads now' } }),
-  describe: () => null,
-  checks: [],
+  describeEvent: () => null,
+  finalChecks: [],
 }

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { UserFunctions } from '../../../src/host/tasks/own-functions.ts'
-import { encodeResult, encodeValue, resultLine } from '../../../src/modes/mapreduce/values.ts'
+import { encodeResult, encodeValue, formatResultLine } from '../../../src/modes/mapreduce/values.ts'
 import { folderWith, runJob } from './run-job.ts'
 
 const pairs = (line: string): [string, number][] => line.split(' ').map((word) => [word, 1])
@@ -125,14 +125,14 @@ test('any JSON value is written as JSON.stringify writes it', () => {
 
 test('texts are quoted only where they would break their line or column', async () => {
   expect(await run({ map: (line) => [[line.replace(' ', '\t'), 1]], reduce: () => 'a\nb' })).toBe('oak\t"a\\nb"\n"oak\\telm"\t"a\\nb"\n')
-  expect(resultLine('"C:\\Users"', encodeResult('1\t2'))).toBe('"C:\\Users"\t1\t2\n')
+  expect(formatResultLine('"C:\\Users"', encodeResult('1\t2'))).toBe('"C:\\Users"\t1\t2\n')
 })
 
 test('each key has one line, which no other key has', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'n', '\\', '"', '\n', '\r', '\t', '\ud800'), maxLength: 4 })
   fc.assert(
     fc.property(text, text, (key, value) => {
-      const lines = [key, JSON.stringify(key), JSON.stringify(JSON.stringify(key))].map((one) => resultLine(one, encodeResult(value)))
+      const lines = [key, JSON.stringify(key), JSON.stringify(JSON.stringify(key))].map((one) => formatResultLine(one, encodeResult(value)))
       for (const line of lines) expect(line.isWellFormed() && /^[^\n\r\t]*\t[^\n\r]*\n$/.test(line)).toBe(true)
       expect(new Set(lines).size).toBe(3)
     }),

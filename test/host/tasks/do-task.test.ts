@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { doTask } from '../../../src/host/tasks/do-task.ts'
-import { pieceFile, sweep } from '../../../src/host/tasks/files.ts'
-import { mapTask } from '../../../src/host/tasks/map-task.ts'
-import { readGroups } from '../../../src/modes/mapreduce/functions.ts'
+import { executeTask } from '../../../src/host/tasks/do-task.ts'
+import { deleteJobFiles, mapOutputFile } from '../../../src/host/tasks/files.ts'
+import { runMapTask } from '../../../src/host/tasks/map-task.ts'
+import { parseGroups } from '../../../src/modes/mapreduce/functions.ts'
 import { foldersIn, folderWith, type JobOptions, order, runJob, termsIn } from './run-job.ts'
 
 test.each([false, true])('map, reduce and join over many ranges; combine: %s', async (combine) => {
@@ -15,7 +15,7 @@ test.each([false, true])('map, reduce and join over many ranges; combine: %s', a
   for (const word of lines.flatMap((line) => line.split(' '))) counts.set(word, (counts.get(word) ?? 0) + 1)
   const wanted = [...counts].sort(([a], [b]) => (a < b ? -1 : 1)).map(([word, count]) => `${word}\t${count}\n`)
   expect(await runJob(folder, { combine, taskBytes: 1_000 })).toBe(wanted.join(''))
-  sweep(foldersIn(folder), termsIn(folder))
+  deleteJobFiles(foldersIn(folder), termsIn(folder))
   expect(readdirSync(folder).sort()).toEqual(['.tasks', 'result.tsv', 'text.txt'])
   expect(readdirSync(foldersIn(folder).shared)).toEqual([])
 })
@@ -23,10 +23,10 @@ test.each([false, true])('map, reduce and join over many ranges; combine: %s', a
 test('a map task that spills in the middle of a line loses no pair, and keeps their order', async () => {
   const folder = folderWith({ 'text.txt': '0\n50\n' })
   const [terms, folders] = [termsIn(folder, { reducers: 1 }), foldersIn(folder)]
-  await doTask({ terms, folders, order: order('cut', 1) })
+  await executeTask({ terms, folders, order: order('cut', 1) })
   const map = (line: string): unknown => Array.from({ length: 50 }, (_, i) => ['n', Number(line) + i])
-  expect(await mapTask({ terms, folders, order: order('map', 2) }, { map, reduce: () => 0 }, 500)).toBe(100)
-  const groups = readGroups(readFileSync(pieceFile(folders, 2, 0), 'utf8'))
+  expect(await runMapTask({ terms, folders, order: order('map', 2) }, { map, reduce: () => 0 }, 500)).toBe(100)
+  const groups = parseGroups(readFileSync(mapOutputFile(folders, 2, 0), 'utf8'))
   expect(groups.length).toBeGreaterThan(5)
   expect(groups.flatMap(([, values]) => values)).toEqual(Array.from({ length: 100 }, (_, i) => i))
 })
@@ -48,7 +48,7 @@ test('what is wrong with functions and files is said before anything is done', a
   await fails({ out: at('x'.repeat(256)) }, 'longer than 255 bytes')
   await fails({ out: at('nowhere/x.tsv') }, 'there is no folder')
   await fails({ out: at('text.txt/x.tsv') }, 'there is no folder')
-  expect(() => sweep(foldersIn(folder), termsIn(folder, { out: at('text.txt/x.tsv') }))).not.toThrow()
+  expect(() => deleteJobFiles(foldersIn(folder), termsIn(folder, { out: at('text.txt/x.tsv') }))).not.toThrow()
 })
 
 test('the output may go into the folder that is read', async () => {

@@ -5,14 +5,14 @@ import { join, relative } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { expandBraces, nameMatcher } from '../../../src/host/tasks/glob.ts'
-import { inputFiles } from '../../../src/host/tasks/input-files.ts'
+import { listInputFiles } from '../../../src/host/tasks/input-files.ts'
 import { folderWith } from './run-job.ts'
 
 const NAMES = ['a.txt', 'b.txt', 'c.md', '.hidden.txt', '.git/d.txt', 'sub/e.txt', 'sub/deep/f.txt', 'odd/x,y.txt', 'odd/[1].md']
 const tree = folderWith(Object.fromEntries(NAMES.map((name) => [name, 'text'])))
 /** `@` stands for the folder. */
 const listed = (list: string, folder = tree): string =>
-  inputFiles(list.replaceAll('@', `${folder}/`))
+  listInputFiles(list.replaceAll('@', `${folder}/`))
     .map((path) => relative(folder, path))
     .join(' ')
 

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { cut, rangesOf } from '../../../src/host/tasks/cut.ts'
-import { readLines } from '../../../src/host/tasks/input-lines.ts'
+import { rangesOf, splitInput } from '../../../src/host/tasks/cut.ts'
+import { readRangeLines } from '../../../src/host/tasks/input-lines.ts'
 import { foldersIn, folderWith, runJob, termsIn } from './run-job.ts'
 
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le')
@@ -21,10 +21,10 @@ async function linesOf(bytes: string | Uint8Array, taskBytes = 1 << 20): Promise
   const folder = folderWith({ 'text.txt': bytes })
   const [terms, folders] = [termsIn(folder), foldersIn(folder)]
   mkdirSync(folders.shared, { recursive: true })
-  const maps = await cut(terms, folders, 'draft', taskBytes)
+  const maps = await splitInput(terms, folders, 'draft', taskBytes)
   const all: string[] = []
   for (let map = 1; map <= maps; map++)
-    for (const range of rangesOf(folders, terms.request, map)) for await (const lines of readLines(range)) all.push(...lines)
+    for (const range of rangesOf(folders, terms.request, map)) for await (const lines of readRangeLines(range)) all.push(...lines)
   return all
 }
 
@@ -69,7 +69,7 @@ test.each<[string, Buffer, string]>([
 test('a file that shrinks during the job is an error', async () => {
   const path = join(folderWith({ 'text.txt': many }), 'text.txt')
   truncateSync(path, 0)
-  await expect(readLines([path, 0, many.length, 'utf-8']).next()).rejects.toThrow('became shorter')
+  await expect(readRangeLines([path, 0, many.length, 'utf-8']).next()).rejects.toThrow('became shorter')
 })
 
 test('a failure of map names the line in the file, not in the task', async () => {

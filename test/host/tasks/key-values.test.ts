@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { valuesByKey } from '../../../src/host/tasks/key-values.ts'
 import type { GroupLine } from '../../../src/host/tasks/sorted-groups.ts'
-import { groupLines, readGroups } from '../../../src/modes/mapreduce/functions.ts'
+import { groupLines, parseGroups } from '../../../src/modes/mapreduce/functions.ts'
 import { folderWith } from './run-job.ts'
 
 const path = join(folderWith({}), 'overflow')
@@ -51,5 +51,5 @@ test('a change to an object on disk is never lost silently', () => {
 test('the values of a frequent key take many short lines', () => {
   const lines = [...groupLines(['the', Array.from({ length: 50_000 }, (_, i) => String(i))])]
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThan(33_000)
-  expect(readGroups(lines.join('')).flatMap(([, values]) => values)).toEqual(Array.from({ length: 50_000 }, (_, i) => i))
+  expect(parseGroups(lines.join('')).flatMap(([, values]) => values)).toEqual(Array.from({ length: 50_000 }, (_, i) => i))
 })

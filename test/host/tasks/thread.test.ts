@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { expect, test } from 'vitest'
 import { bundlePath } from '../../../src/host/bundles.ts'
-import type { Outcome } from '../../../src/modes/mapreduce/worker.ts'
+import type { TaskOutcome } from '../../../src/modes/mapreduce/worker.ts'
 import { type Files, folderWith, runJob } from './run-job.ts'
 
 const REDUCE = 'export const reduce = (key, values) => values.length\n'
@@ -15,7 +15,7 @@ async function inThread(files: Files, ...names: readonly string[]): Promise<stri
   const thread = new Worker(bundlePath('tasks.js'), { execArgv: [] })
   const run = async (task: unknown): Promise<string | null> => {
     thread.postMessage(task)
-    const [{ output, failure }] = (await once(thread, 'message')) as [Outcome]
+    const [{ output, failure }] = (await once(thread, 'message')) as [TaskOutcome]
     if (failure !== null) throw new Error(failure)
     return output
   }

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkers } from '../../../src/check/registry.ts'
-import type { ModeWords } from '../../../src/lab/language/context.ts'
-import { COURSE_WORDS, courseWord } from '../../../src/lab/language/course-words.ts'
-import { termsOf } from '../../../src/lab/language/glossary.ts'
+import type { ModeSyntax } from '../../../src/lab/language/context.ts'
+import { COURSE_TERMS, findCourseTerm } from '../../../src/lab/language/course-words.ts'
+import { findScreenTerms } from '../../../src/lab/language/glossary.ts'
 import { helpFor } from '../../../src/lab/language/help.ts'
 import { parseLine } from '../../../src/lab/language/parse.ts'
 import { hasCommand } from '../../../src/lab/language/table.ts'
@@ -16,7 +16,7 @@ import { modes as registry } from '../../../src/modes/registry.ts'
 import { raft } from './words.ts'
 
 const modes = [...registry.values()]
-const dynamo = registry.get('dynamo') as ModeWords
+const dynamo = registry.get('dynamo') as ModeSyntax
 
 /** Throws for what is refused. */
 function lines(topic: string, mode = raft): readonly string[] {
@@ -27,11 +27,11 @@ function lines(topic: string, mode = raft): readonly string[] {
   return help.lines
 }
 
-test.each(COURSE_WORDS)('$word', (course) => {
+test.each(COURSE_TERMS)('$word', (course) => {
   const { word, also = [], example, lesson } = course
   if (lesson !== null) expect(existsSync(join(labsFolder(), `${lesson}.md`)), lesson).toBe(true)
   for (const name of [word, ...also]) {
-    expect(courseWord(name)).toBe(course)
+    expect(findCourseTerm(name)).toBe(course)
     for (const mode of modes) {
       const help = lines(name, mode)
       expect(help).toContain(
@@ -79,17 +79,17 @@ const ROLES: Readonly<Record<string, readonly string[]>> = {
 }
 
 test.each(modes)('the heads and states of the table of $name mode have their meaning in that mode', (mode) => {
-  const settings = Object.fromEntries(mode.settings.map(({ name, fallback }) => [name, fallback]))
+  const settings = Object.fromEntries(mode.settings.map(({ name, defaultValue: fallback }) => [name, fallback]))
   const heads = ['n1', 'b0', 'v0', 'q0'].flatMap((id) => {
     const node = { id, state: 'dead', status: null, lastStatus: null, statusAgeMs: 0 } as NodeView
-    return mode.face?.(node, [node], settings).facts.map(({ name }) => name) ?? []
+    return mode.statusRow?.(node, [node], settings).facts.map(({ name }) => name) ?? []
   })
   expect(heads.length).toBeGreaterThan(2)
   const common = ['node', 'state', 'role', 'memory', 'disk', 'clock', 'f', 'p50', 'p99']
   for (const word of [...common, ...STATES, ...heads, ...(ROLES[mode.name] ?? [])]) {
     const help = lines(word, mode)
     if (hasCommand(mode, word)) continue
-    const [term] = termsOf(mode, word)
+    const [term] = findScreenTerms(mode, word)
     expect(help, word).toContain(`${term?.word}: ${term?.means}`)
   }
 })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Expectation } from '../../../src/lab/language/ast.ts'
-import { compare } from '../../../src/lab/language/compare.ts'
+import { compareValues } from '../../../src/lab/language/compare.ts'
 import type { LanguageContext } from '../../../src/lab/language/context.ts'
 import { five, inDynamo, parsed, refused } from './words.ts'
 
@@ -118,27 +118,27 @@ describe('compare', () => {
     [null, '<', '1', false],
     [null, '<=', null, false],
   ] as const)('%s %s %s: %s', (actual, op, expected, holds) => {
-    expect(compare(actual, op, expected)).toBe(holds)
+    expect(compareValues(actual, op, expected)).toBe(holds)
   })
 
   it('a quoted operand is text, even if it looks like a number', () => {
-    expect(compare('007', '=', '7')).toBe(true)
-    expect(compare('007', '=', '7', true)).toBe(false)
-    expect(compare('n3', '=', '3')).toBe(true)
-    expect(compare('n3', '=', '3', true)).toBe(false)
+    expect(compareValues('007', '=', '7')).toBe(true)
+    expect(compareValues('007', '=', '7', true)).toBe(false)
+    expect(compareValues('n3', '=', '3')).toBe(true)
+    expect(compareValues('n3', '=', '3', true)).toBe(false)
   })
 
   it('of = and != exactly one holds, and of < = > one for numbers', () => {
     const value = fc.oneof(fc.string({ maxLength: 4 }), fc.integer().map(String), fc.constant(null))
     fc.assert(
       fc.property(value, value, (a, b) => {
-        expect(compare(a, '=', b)).toBe(!compare(a, '!=', b))
+        expect(compareValues(a, '=', b)).toBe(!compareValues(a, '!=', b))
       }),
     )
     fc.assert(
       fc.property(fc.integer(), fc.integer(), (a, b) => {
-        expect([compare(a, '<', b), compare(a, '=', b), compare(a, '>', b)].filter(Boolean)).toHaveLength(1)
-        expect(compare(a, '<=', b)).toBe(!compare(a, '>', b))
+        expect([compareValues(a, '<', b), compareValues(a, '=', b), compareValues(a, '>', b)].filter(Boolean)).toHaveLength(1)
+        expect(compareValues(a, '<=', b)).toBe(!compareValues(a, '>', b))
       }),
     )
   })

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isLabText, parseLab } from '../../../src/lab/language/lab-file.ts'
-import { describeLabProblem, type Lab } from '../../../src/lab/language/lab-types.ts'
+import { describeLabProblem, type ParsedLab } from '../../../src/lab/language/lab-types.ts'
 import { dynamo, raft } from './words.ts'
 
 const context = { modes: [raft, dynamo] }
 
-function lab(text: string): Lab {
+function lab(text: string): ParsedLab {
   const result = parseLab(text, 'a.md', context)
   if (!result.ok) throw new Error(result.problems.map(describeLabProblem).join('\n'))
   return result.lab

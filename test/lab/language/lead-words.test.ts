@@ -5,7 +5,7 @@ import type { LanguageContext } from '../../../src/lab/language/context.ts'
 import { helpFor } from '../../../src/lab/language/help.ts'
 import { resolveSet, type SetContext } from '../../../src/lab/language/resolve.ts'
 import { commandsOf } from '../../../src/lab/language/table.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { sharded } from '../../../src/modes/sharded/sharded.ts'
 import { five, inDynamo, inPrimary, parsed, primary, raft, refused } from './words.ts'
 
@@ -43,10 +43,10 @@ describe('sets of nodes', () => {
     const calm: SetContext = {
       members: ['n1', 'n2'],
       leader: null,
-      ...(primary.led !== undefined && { led: primary.led }),
+      ...(primary.leaderLabels !== undefined && { led: primary.leaderLabels }),
       state: (id) => (id === 'n1' ? 'live' : 'dead'),
       last: [],
-      random: seeded(1),
+      random: seededRandom(1),
       variable: () => undefined,
     }
     const why = (line: string, context: SetContext): unknown => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseLab } from '../../../src/lab/language/lab-file.ts'
-import { lostBlocks } from '../../../src/lab/language/lost-blocks.ts'
+import { findSkippedBlocks } from '../../../src/lab/language/lost-blocks.ts'
 import { todoFences } from '../../../src/lab/marking/exercise-fences.ts'
 import { raft } from './words.ts'
 
@@ -83,7 +83,7 @@ it.each([
   '<script> without its end, and no block behind it',
 ])('%j is prose', (rest) => {
   expect(outcome(rest).runs).toEqual(['put a 1'])
-  expect(lostBlocks(HEAD + rest)).toEqual([])
+  expect(findSkippedBlocks(HEAD + rest)).toEqual([])
 })
 
 it('whatever stands around a block, it runs, or the lab is refused, or a note names its line', () => {
@@ -117,7 +117,7 @@ it('whatever stands around a block, it runs, or the lab is refused, or a note na
       if (problems.length > 0) seen.refused++
       else if (runs.includes('get b')) seen.run++
       else {
-        expect(lostBlocks(HEAD + rest).map((lost) => lost.line)).toContain(line)
+        expect(findSkippedBlocks(HEAD + rest).map((lost) => lost.line)).toContain(line)
         seen.noted++
       }
     }),
@@ -128,5 +128,5 @@ it('whatever stands around a block, it runs, or the lab is refused, or a note na
 
 it('long lines and many problems cost no more than their length', () => {
   for (const piece of ['`', "''lab ", ' ', '> ', '~', '    ```lab\n', '<!--\n```lab\n', '\n'])
-    expect(lostBlocks(`${HEAD}x\n${piece.repeat(200_000 / piece.length)}!`)).toBeInstanceOf(Array)
+    expect(findSkippedBlocks(`${HEAD}x\n${piece.repeat(200_000 / piece.length)}!`)).toBeInstanceOf(Array)
 })

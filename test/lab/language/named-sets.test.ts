@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { resolveSet, type SetContext } from '../../../src/lab/language/resolve.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { dynamo } from '../../../src/modes/dynamo/dynamo.ts'
 import { jobs } from '../../../src/modes/jobs/jobs.ts'
 import { primary } from '../../../src/modes/primary/primary.ts'
@@ -15,7 +15,7 @@ function meant(mode: typeof raft, text: string, changes: Partial<SetContext> = {
   if (command.name !== 'kill') throw new Error('no kill')
   const members = nodeIds(6)
   const resolved = resolveSet(command.nodes, {
-    ...{ members, groups: groupsOf(members, 3), leader: null, last: [], random: seeded(1) },
+    ...{ members, groups: groupsOf(members, 3), leader: null, last: [], random: seededRandom(1) },
     ...{ state: () => 'live' as const, variable: () => 'g2', ...changes },
   })
   return resolved.ok ? resolved.ids.join(' ') : resolved.why

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { matchToday } from '../../../src/lab/language/older-answers.ts'
+import { matchWithLegacyForms } from '../../../src/lab/language/older-answers.ts'
 
 const TODAY = [
   'fail check: linearizable: invalid',
@@ -46,11 +46,11 @@ test.each<[string, boolean, readonly string[], readonly string[]]>([
   ['another count', false, ['nothing-lost: valid', '*(4 operations and 1 closing read)', '*'], VALID],
   ['an answer that is no check', false, ['ok'], ['fail conflict: it was Oslo']],
 ])('a lab that compares %s: %s', (_, ok, expected, actual) => {
-  expect(matchToday(expected, actual).ok).toBe(ok)
+  expect(matchWithLegacyForms(expected, actual).ok).toBe(ok)
 })
 
 test('an answer in plainer words matches what a lab expected before', () => {
   const expected = ['ok bent the clock of n1; undo: *']
-  expect(matchToday(expected, ['ok changed the clock of n1; undo: clock n1 ok']).ok).toBe(true)
-  expect(matchToday(expected, ['ok changed the clock of n2; undo: clock n2 ok']).ok).toBe(false)
+  expect(matchWithLegacyForms(expected, ['ok changed the clock of n1; undo: clock n1 ok']).ok).toBe(true)
+  expect(matchWithLegacyForms(expected, ['ok changed the clock of n2; undo: clock n2 ok']).ok).toBe(false)
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseLine, wrongSoFar } from '../../../src/lab/language/parse.ts'
+import { errorInPartialLine, parseLine } from '../../../src/lab/language/parse.ts'
 import { commandsOf } from '../../../src/lab/language/table.ts'
 import { five, inDynamo, parsed, refused } from './words.ts'
 
@@ -149,7 +149,7 @@ describe('while a line is typed', () => {
     ['at 3s sleep folower ', 12 + 8, 'unknown node or set "folower". Did you mean follower?'],
     ['ring city', 5, 'ring belongs to dynamo; for a new cluster with it, type: reset mode=dynamo'],
   ])('%s: the word that cannot be right is named, from the blank behind it', (line, from, said) => {
-    for (let cursor = 0; cursor <= line.length; cursor++) expect(wrongSoFar(line, cursor, five)).toBe(cursor < from ? null : said)
+    for (let cursor = 0; cursor <= line.length; cursor++) expect(errorInPartialLine(line, cursor, five)).toBe(cursor < from ? null : said)
   })
 
   it('nothing is said against what may become right', () => {
@@ -157,6 +157,7 @@ describe('while a line is typed', () => {
       for (const line of commandsOf(context.mode).flatMap(({ examples }) =>
         examples.filter((one) => parseLine(one, { mode: context.mode }).ok),
       ))
-        for (let cursor = 0; cursor <= line.length; cursor++) expect(wrongSoFar(line, cursor, context), line.slice(0, cursor)).toBeNull()
+        for (let cursor = 0; cursor <= line.length; cursor++)
+          expect(errorInPartialLine(line, cursor, context), line.slice(0, cursor)).toBeNull()
   })
 })

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { compare } from '../../../src/lab/language/compare.ts'
+import { compareValues } from '../../../src/lab/language/compare.ts'
 import { matchAnswer } from '../../../src/lab/language/match.ts'
-import { plainLine } from '../../../src/lab/language/plain-line.ts'
+import { normalizeLine } from '../../../src/lab/language/plain-line.ts'
 import { quote, quoteIfNeeded } from '../../../src/lab/language/tokens.ts'
-import { typedLine } from '../../../src/ui/typed.ts'
+import { normaliseInputLine } from '../../../src/ui/typed.ts'
 import { five, inDynamo, parsed, refused } from './words.ts'
 
 /** What a parsed command says, whatever signs it was written in. */
@@ -94,13 +94,13 @@ describe('signs that no keyboard has', () => {
 
   it('an ASCII line is left alone, and a plain one stays plain', () => {
     fc.assert(
-      fc.property(fc.string({ unit: 'grapheme-ascii' }), (text) => plainLine(`put ${text}`).text === `put ${text}`),
+      fc.property(fc.string({ unit: 'grapheme-ascii' }), (text) => normalizeLine(`put ${text}`).text === `put ${text}`),
       SEEDED,
     )
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
-        const once = plainLine(text).text
-        expect(plainLine(`put ${once}`).text).toBe(`put ${once}`)
+        const once = normalizeLine(text).text
+        expect(normalizeLine(`put ${once}`).text).toBe(`put ${once}`)
       }),
       SEEDED,
     )
@@ -118,7 +118,7 @@ describe('signs that no keyboard has', () => {
         if (!text.isWellFormed()) return
         expect(parsed(`put k ${quote(text)}`)).toMatchObject({ value: text })
         expect(parsed(`put k ${quoteIfNeeded(text)}`)).toMatchObject({ value: text })
-        expect(parsed(typedLine(`❯ put k ${quote(text)}`))).toMatchObject({ value: text })
+        expect(parsed(normaliseInputLine(`❯ put k ${quote(text)}`))).toMatchObject({ value: text })
       }),
       SEEDED,
     )
@@ -126,7 +126,7 @@ describe('signs that no keyboard has', () => {
 
   it('a nasty line of the greatest length is read in linear time', () => {
     for (const nasty of ['“', '„" ', '“" ', '„\\”', '»', ' “', '"”', '\u200b', '＂ ', '❯ ', '> '])
-      expect(plainLine(nasty.repeat(Math.floor(60_000 / nasty.length))).text.length).toBeLessThanOrEqual(120_001)
+      expect(normalizeLine(nasty.repeat(Math.floor(60_000 / nasty.length))).text.length).toBeLessThanOrEqual(120_001)
   })
 })
 
@@ -143,9 +143,9 @@ describe('what looks the same', () => {
   })
 
   it('is the same in a comparison, and with a name', () => {
-    expect(compare(composed, '=', decomposed)).toBe(true)
-    expect(compare(composed, '!=', decomposed, true)).toBe(false)
-    expect(compare(composed, '=', 'Malmo')).toBe(false)
+    expect(compareValues(composed, '=', decomposed)).toBe(true)
+    expect(compareValues(composed, '!=', decomposed, true)).toBe(false)
+    expect(compareValues(composed, '=', 'Malmo')).toBe(false)
   })
 
   it('is one key, while a value stays as typed', () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { type Session, saveLab, type TranscriptEntry } from '../../../src/lab/language/save.ts'
+import { type SessionToSave, saveLab, type TranscriptEntry } from '../../../src/lab/language/save.ts'
 import { dynamo, raft } from './words.ts'
 
 const context = { modes: [raft, dynamo] }
 
-function session(...transcript: TranscriptEntry[]): Session {
+function session(...transcript: TranscriptEntry[]): SessionToSave {
   return { title: 'What I "typed"', mode: 'raft', nodes: 3, seed: '42', settings: [{ name: 'preset', value: 'fast' }], transcript }
 }
 

@@ -5,7 +5,7 @@ import { complete } from '../../../src/lab/language/complete.ts'
 import { helpFor } from '../../../src/lab/language/help.ts'
 import { resolveGroups, resolveSet, type SetContext } from '../../../src/lab/language/resolve.ts'
 import { quote } from '../../../src/lab/language/tokens.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { five, inDynamo, parsed, refused } from './words.ts'
 
 function setOf(text: string): SetExpr {
@@ -36,7 +36,7 @@ function cluster(seed = 1, changes: Partial<SetContext> = {}): SetContext {
     leader: 'n1',
     state: (id) => states[id] ?? 'live',
     last: ['n3'],
-    random: seeded(seed),
+    random: seededRandom(seed),
     variable: (name) => names[name],
     ...changes,
   }
@@ -193,7 +193,7 @@ describe('a set of any items', () => {
   )
 
   it('reads as its items, in order', () => {
-    const mode = { ...inDynamo.mode, ...(five.mode.led !== undefined && { led: five.mode.led }) }
+    const mode = { ...inDynamo.mode, ...(five.mode.leaderLabels !== undefined && { leaderLabels: five.mode.leaderLabels }) }
     fc.assert(
       fc.property(fc.array(item, { minLength: 1, maxLength: 6 }), (written) => {
         const line = `log ${written.map(([text]) => text).join(' ')}`

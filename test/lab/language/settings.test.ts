@@ -3,17 +3,17 @@ import { allSettings, checkSetting, completeSettings, generalSettings, type Sett
 import { dynamo as realDynamo } from '../../../src/modes/dynamo/dynamo.ts'
 import { jobs } from '../../../src/modes/jobs/jobs.ts'
 import { primary } from '../../../src/modes/primary/primary.ts'
-import { readOptions } from '../../../src/modes/raft/settings.ts'
+import { parseRaftOptions } from '../../../src/modes/raft/settings.ts'
 import { dynamo, raft } from './words.ts'
 
 const kinds: readonly Setting[] = [
-  { name: 'flag', kind: 'on-off', fallback: 'on', live: true, help: '' },
-  { name: 'time', kind: 'duration', fallback: '1s', live: true, help: '' },
-  { name: 'range', kind: 'duration-range', fallback: '1-2', live: true, help: '' },
-  { name: 'size', kind: 'size', fallback: '1kb', live: true, help: '' },
-  { name: 'count', kind: 'count', fallback: '1', live: true, help: '' },
-  { name: 'choice', kind: 'choice', choices: ['left', 'right'], fallback: 'left', live: true, help: '' },
-  { name: 'seed', kind: 'count', min: 0, word: 'random', fallback: 'random', live: true, help: '' },
+  { name: 'flag', kind: 'on-off', defaultValue: 'on', live: true, help: '' },
+  { name: 'time', kind: 'duration', defaultValue: '1s', live: true, help: '' },
+  { name: 'range', kind: 'duration-range', defaultValue: '1-2', live: true, help: '' },
+  { name: 'size', kind: 'size', defaultValue: '1kb', live: true, help: '' },
+  { name: 'count', kind: 'count', defaultValue: '1', live: true, help: '' },
+  { name: 'choice', kind: 'choice', choices: ['left', 'right'], defaultValue: 'left', live: true, help: '' },
+  { name: 'seed', kind: 'count', min: 0, keyword: 'random', defaultValue: 'random', live: true, help: '' },
 ]
 
 describe('settings', () => {
@@ -63,7 +63,7 @@ describe('settings', () => {
   it.each(['inflight', 'inflight-size'])('the most that passes for %s is a number that Raft reads', (name) => {
     const settings = completeSettings(raft, [{ name, value: '1000000000' }])
     if (!settings.ok) throw new Error(settings.error.message)
-    expect(Object.values(readOptions(settings.value))).toContain(1_000_000_000)
+    expect(Object.values(parseRaftOptions(settings.value))).toContain(1_000_000_000)
     expect(checkSetting(raft.settings, name, '1000000001').ok).toBe(false)
   })
 
@@ -100,7 +100,7 @@ describe('settings', () => {
     for (const preset of ['default', 'fast', 'paper']) {
       const settings = completeSettings(raft, [{ name: 'preset', value: preset }])
       if (!settings.ok) throw new Error(settings.error.message)
-      expect(readOptions(settings.value).electionMinUs).toBe(preset === 'fast' ? 150_000 : 300_000)
+      expect(parseRaftOptions(settings.value).electionMinUs).toBe(preset === 'fast' ? 150_000 : 300_000)
     }
   })
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { attempt } from '../../../src/lab/language/errors.ts'
+import { tryParse } from '../../../src/lab/language/errors.ts'
 import { parseLine } from '../../../src/lab/language/parse.ts'
 import { quote, quoteIfNeeded, type Token, tokenize } from '../../../src/lab/language/tokens.ts'
 import { five, inDynamo } from './words.ts'
@@ -50,7 +50,7 @@ describe('the words of a line', () => {
     ['put x "a"b', 10, 'leave a blank after the closing quote'],
     ['put x \u0007', 7, 'a control character; write it as \\n, \\t or \\u001b inside quotes'],
   ])('%j is wrong at column %i', (line, column, message) => {
-    expect(attempt(() => tokenize(line))).toEqual({ ok: false, error: { column, message } })
+    expect(tryParse(() => tokenize(line))).toEqual({ ok: false, error: { column, message } })
   })
 
   it('a quoted word reads back as the same text, whatever the text', () => {

@@ -1,7 +1,7 @@
 /** What the tests read lines against: Raft as it is, and a second mode made of data alone. */
 
 import type { ParsedCommand } from '../../../src/lab/language/ast.ts'
-import type { LanguageContext, ModeCommandWords, ModeWords } from '../../../src/lab/language/context.ts'
+import type { LanguageContext, ModeCommandSyntax, ModeSyntax } from '../../../src/lab/language/context.ts'
 import { describeProblem } from '../../../src/lab/language/errors.ts'
 import { parseLine } from '../../../src/lab/language/parse.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
@@ -9,9 +9,9 @@ import { findMode } from '../../../src/modes/registry.ts'
 
 const found = findMode('raft')
 if (found === null) throw new Error('no raft mode')
-export const raft: ModeWords = found
+export const raft: ModeSyntax = found
 
-const commands: readonly ModeCommandWords[] = [
+const commands: readonly ModeCommandSyntax[] = [
   {
     name: 'ring',
     usage: ['ring [K]'],
@@ -40,12 +40,12 @@ const commands: readonly ModeCommandWords[] = [
 
 const ALL = ['put', 'get', 'del', 'append', 'resolve']
 
-export const dynamo: ModeWords = {
+export const dynamo: ModeSyntax = {
   name: 'dynamo',
   settings: [
-    { name: 'n', kind: 'count', fallback: '3', live: false, help: 'homes' },
-    { name: 'w', kind: 'count', fallback: '2', live: true, help: 'acks' },
-    { name: 'gossip', kind: 'duration', fallback: '1s', live: true, help: 'how often' },
+    { name: 'n', kind: 'count', defaultValue: '3', live: false, help: 'homes' },
+    { name: 'w', kind: 'count', defaultValue: '2', live: true, help: 'acks' },
+    { name: 'gossip', kind: 'duration', defaultValue: '1s', live: true, help: 'how often' },
   ],
   presets: { loose: { w: '1' } },
   bugs: [],
@@ -54,8 +54,8 @@ export const dynamo: ModeWords = {
   subjects: [{ name: 'hints', args: 'node', help: 'hints that wait' }],
   keySubjects: [{ name: 'siblings', help: 'values side by side' }],
   liveChecks: [{ name: 'converged', help: 'all homes agree' }],
-  checks: ['nothing-lost'],
-  commands,
+  finalChecks: ['nothing-lost'],
+  viewCommands: commands,
   dataOptions: [
     { name: 'r', kind: 'count', help: 'answers a read waits for', operations: ['get'] },
     { name: 'w', kind: 'count', help: 'acknowledgements a write waits for', operations: ['put', 'del', 'append', 'resolve'] },
@@ -64,19 +64,19 @@ export const dynamo: ModeWords = {
     { name: 'blind', kind: 'flag', help: 'without context', operations: ['put', 'del'] },
   ],
   homes: () => ({ homes: [], fallbacks: [] }),
-  helperKinds: [{ letter: 'b', name: 'load balancer', inPath: true }],
-  refuse: ({ n = '3', w = '2' }, nodes) =>
+  helperKinds: [{ letter: 'b', name: 'load balancer', inRequestPath: true }],
+  validateSettings: ({ n = '3', w = '2' }, nodes) =>
     Number(n) > nodes ? `n=${n} is more than the ${nodes} nodes there are` : Number(w) > Number(n) ? `w=${w} is more than n=${n}` : null,
 }
 
 /** One node decides, and people call it primary; a monitor `v0` stands beside the nodes. */
-export const primary: ModeWords = {
+export const primary: ModeSyntax = {
   name: 'primary',
   settings: [],
   presets: {},
   bugs: [],
-  led: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-primary' },
-  helperKinds: [{ letter: 'v', name: 'monitor', disk: true }],
+  leaderLabels: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-primary' },
+  helperKinds: [{ letter: 'v', name: 'monitor', hasDisk: true }],
   operations: ['put', 'get', 'promote', 'demote'],
   clusterCommands: [
     {
@@ -84,14 +84,14 @@ export const primary: ModeWords = {
       usage: ['promote S'],
       help: 'this node becomes the primary',
       examples: ['promote n2', 'promote backup'],
-      done: (node) => `${node} is the primary`,
+      formatSuccess: (node) => `${node} is the primary`,
     },
     {
       name: 'demote',
       usage: ['demote S'],
       help: 'this node is the primary no longer',
       examples: ['demote primary'],
-      done: (node) => `${node} is a backup`,
+      formatSuccess: (node) => `${node} is a backup`,
     },
   ],
   unsupported: { leave: 'the servers are those it began with' },
@@ -100,7 +100,7 @@ export const primary: ModeWords = {
     { name: 'epoch', args: 'none', help: 'the highest epoch' },
     { name: 'written', args: 'node', help: 'how much of the log it has' },
   ],
-  checks: ['nothing-lost'],
+  finalChecks: ['nothing-lost'],
 }
 
 export const five: LanguageContext = { mode: raft, modes: [raft, dynamo], nodes: nodeIds(5), variables: ['old', 'c'] }

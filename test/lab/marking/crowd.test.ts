@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { inCrowd } from '../../../src/lab/marking/crowd.ts'
+import { forEachAdaptively } from '../../../src/lab/marking/crowd.ts'
 
 /** How many ran beside each, itself included. */
 async function crowdOf(calm: readonly boolean[], most: number, sure = most, fit = most): Promise<readonly number[]> {
@@ -7,7 +7,7 @@ async function crowdOf(calm: readonly boolean[], most: number, sure = most, fit 
   const seen: number[] = []
   const turn = (): Promise<void> => new Promise(setImmediate)
   const isIdle = (): Promise<boolean> => turn().then(() => running < fit)
-  await inCrowd(calm, { sure, most, isIdle }, async (isCalm) => {
+  await forEachAdaptively(calm, { initial: sure, max: most, isIdle }, async (isCalm) => {
     seen.push(++running)
     for (let turns = 0; turns < (sure < most ? 20 : 1); turns++) await turn()
     running--

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { listSeparator } from '../../../src/cli/list-separator.ts'
+import { localeCsvSeparator } from '../../../src/cli/list-separator.ts'
 import { toCsv } from '../../../src/lab/marking/csv.ts'
-import { type MarkRow, oneLine } from '../../../src/lab/marking/types.ts'
+import { type MarkRow, sanitiseLine } from '../../../src/lab/marking/types.ts'
 
 const row = (changes: Partial<MarkRow>): MarkRow => ({
   student: 'ada',
@@ -56,7 +56,7 @@ it('for Excel: a byte-order mark, and names that are no numbers, dates or words 
 })
 
 it('semicolons stand where the language has a comma in numbers', () => {
-  const of = (LANG: string, more = {}): string => listSeparator({ LANG, ...more })
+  const of = (LANG: string, more = {}): string => localeCsvSeparator({ LANG, ...more })
   expect(['de_DE.UTF-8', 'fr_FR', 'en_US.UTF-8', 'C', 'C.UTF-8', 'POSIX', ''].map((name) => of(name))).toEqual([
     ';',
     ';',
@@ -70,6 +70,6 @@ it('semicolons stand where the language has a comma in numbers', () => {
 })
 
 it('what a student wrote is one line of bounded length, without a word to the terminal', () => {
-  expect(oneLine(' a\r\nb\u001b[31mc\u0000\u2028d ')).toBe('a b [31mc d')
-  expect(oneLine('x'.repeat(1000))).toHaveLength(300)
+  expect(sanitiseLine(' a\r\nb\u001b[31mc\u0000\u2028d ')).toBe('a b [31mc d')
+  expect(sanitiseLine('x'.repeat(1000))).toHaveLength(300)
 })

@@ -1,24 +1,24 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { blankOf } from '../../../src/lab/marking/blank.ts'
-import { readKey } from '../../../src/lab/marking/key.ts'
-import { takeBlocks } from '../../../src/lab/marking/take.ts'
+import { makeHandout } from '../../../src/lab/marking/blank.ts'
+import { readAnswerKey } from '../../../src/lab/marking/key.ts'
+import { extractBlocks } from '../../../src/lab/marking/take.ts'
 import { exercises } from './exercises.ts'
 
 describe.each(exercises())('$name', ({ key, solutions }) => {
   const text = (name: string): string => readFileSync(join(solutions, name), 'utf8')
-  const read = readKey(key)
+  const read = readAnswerKey(key)
 
   it('has a right, a wrong and an empty solution, and a trick; the empty one is its handout', () => {
     expect(readdirSync(solutions).sort()).toEqual(['empty.md', 'right.md', 'trick.md', 'wrong.md'])
-    expect(text('empty.md')).toBe(blankOf(read.source.text))
+    expect(text('empty.md')).toBe(makeHandout(read.source.text))
   })
 
   it('takes every block of the right solution, and none of the empty one', () => {
-    expect(takeBlocks(read, 'right.md', text('right.md'))).toMatchObject({ refused: new Map(), unknown: new Map() })
-    const empty = takeBlocks(read, 'empty.md', text('empty.md'))
-    expect([empty.lab, [...empty.refused.keys()]]).toEqual([null, [...read.worth.keys()]])
+    expect(extractBlocks(read, 'right.md', text('right.md'))).toMatchObject({ refused: new Map(), unknown: new Map() })
+    const empty = extractBlocks(read, 'empty.md', text('empty.md'))
+    expect([empty.lab, [...empty.refused.keys()]]).toEqual([null, [...read.maxPoints.keys()]])
   })
 
   it('names no solution in its handout', () => {

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { blankOf } from '../../../src/lab/marking/blank.ts'
-import { fillIn } from '../../../src/lab/marking/fill.ts'
+import { makeHandout } from '../../../src/lab/marking/blank.ts'
+import { fillHandout } from '../../../src/lab/marking/fill.ts'
 import { take } from './papers.ts'
 
 const HANDOUT =
   '- First\n  ```lab todo a\n  > # how?\n  ```\n\n> ```predict\n> Who?\n> - [ ] one\n> - [ ] two\n> ```\n\n```lab todo b\n```\n'
 
 it('lines go into their blocks, behind what lists and quotes have before them', () => {
-  const filled = fillIn(HANDOUT, {
+  const filled = fillHandout(HANDOUT, {
     todos: new Map([
       [2, ['> kill n1', '*']],
       [12, ['> heal']],
@@ -17,13 +17,13 @@ it('lines go into their blocks, behind what lists and quotes have before them', 
   expect(filled).toBe(
     '- First\n  ```lab todo a\n  > # how?\n  > kill n1\n  *\n  ```\n\n> ```predict\n> Who?\n> - [x] one\n> - [ ] two\n> ```\n\n```lab todo b\n> heal\n```\n',
   )
-  expect(blankOf(filled)).toBe(HANDOUT)
+  expect(makeHandout(filled)).toBe(HANDOUT)
 })
 
 it('the handout has no hidden check, and the key holds students to it', () => {
   const key = (hidden: string): string =>
     `---\nmode: raft\nnodes: 1\n---\n\`\`\`lab todo a\n\`\`\`\n\`\`\`lab check a\n> get a\n1\n\`\`\`\n${hidden}\nThe end\n`
-  const handout = blankOf(key('```lab check a points=2 hidden\n> expect not used cas\n```\n'))
+  const handout = makeHandout(key('```lab check a points=2 hidden\n> expect not used cas\n```\n'))
   expect(handout).toBe(key(''))
   const { lab } = take(key('```lab check a hidden\n> expect not used cas\n```\n'), '```lab todo a\n> put a 1\n```')
   const checks = lab?.runs[0]?.parts.filter((part) => part.kind === 'lab' && part.role.kind === 'check')

@@ -15,7 +15,7 @@ const open = { points: null, result: 'not marked' } as const
 it('who was marked is known again, and who was not is not', () => {
   const table = new MarksTable('m.csv', toCsv([row('ada'), row('bob', open), row('bob', { block: 'other' })]), COMMAS)
   expect([...table.marked]).toEqual(['w-ada'])
-  expect(table.incomplete).toBe(false)
+  expect(table.needsRewrite).toBe(false)
 })
 
 it('rows are added, and only a row that said "not marked" gives way to a newer one', () => {
@@ -42,7 +42,7 @@ it('a block that was certain keeps its one row when the others of that student a
 it('a table of an earlier version, of Excel, or with a column of the teacher’s goes on as it is', () => {
   const older = 'student,block,points,of,failed,prediction,seed\r\nada,it,1,2,,,7\r\n'
   const table = new MarksTable('m.csv', older, COMMAS)
-  expect([table.incomplete, table.marked.size]).toEqual([true, 0])
+  expect([table.needsRewrite, table.marked.size]).toEqual([true, 0])
   expect(table.text()).toBe('student,block,points,of,failed,prediction,seed,result,runs,work,handin\r\nada,it,1,2,,,7,,,,1\r\n')
   const excel = toCsv([row('007')], { separator: ';', excel: true })
   const same = new MarksTable('m.csv', excel, COMMAS)

@@ -20,9 +20,9 @@ vi.mock(import('../../../src/lab/marking/take.ts'), async (original) => {
   const real = await original()
   return {
     ...real,
-    takeBlocks: (key, file, text) => {
+    extractBlocks: (key, file, text) => {
       if (file.endsWith('bob.md')) throw new Error('a slip of ours')
-      return real.takeBlocks(key, file, text)
+      return real.extractBlocks(key, file, text)
     },
   }
 })
@@ -60,5 +60,5 @@ test('a full disk costs the run folder and not the points; what breaks over one 
     ['eve', 0, 'eve.md has no block lab todo it'],
   ])
   const ada = told.find(({ student }) => student === 'ada')
-  expect([code, ada?.incidents, ada?.again]).toEqual([3, ['what ran could not be kept: ENOSPC: no space left on device'], []])
+  expect([code, ada?.incidents, ada?.reproduceCommands]).toEqual([3, ['what ran could not be kept: ENOSPC: no space left on device'], []])
 })

@@ -1,8 +1,8 @@
 /** Keys and solutions as text, and as files in a folder of their own. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { type Key, readKey } from '../../../src/lab/marking/key.ts'
-import { type Taken, takeBlocks } from '../../../src/lab/marking/take.ts'
+import { type AnswerKey, readAnswerKey } from '../../../src/lab/marking/key.ts'
+import { type ExtractedLab, extractBlocks } from '../../../src/lab/marking/take.ts'
 import { freshFolder } from '../real-lab.ts'
 
 /** A fenced block. */
@@ -27,11 +27,11 @@ export function papers(files: Readonly<Record<string, string>>): string {
   return folder
 }
 
-export function keyOf(text: string): Key {
-  return readKey(join(papers({ 'key.md': text }), 'key.md'))
+export function keyOf(text: string): AnswerKey {
+  return readAnswerKey(join(papers({ 'key.md': text }), 'key.md'))
 }
 
 /** A solution called `ada.md`. */
-export function take(key: string, solution: string): Taken {
-  return takeBlocks(keyOf(key), 'ada.md', solution)
+export function take(key: string, solution: string): ExtractedLab {
+  return extractBlocks(keyOf(key), 'ada.md', solution)
 }

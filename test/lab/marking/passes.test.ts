@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { inPasses, type Runnable } from '../../../src/lab/marking/passes.ts'
+import { markInPasses, type SchedulableGroup } from '../../../src/lab/marking/passes.ts'
 import { wasIdle } from '../../../src/lab/marking/room.ts'
 
 /** `waited`: a run beside few settles it. `waits`: it has to wait there too. */
@@ -15,21 +15,21 @@ async function passes(kinds: readonly Kind[], jobs: number): Promise<readonly st
       await Promise.resolve()
       did.push(name === 'begin' ? name : `${name} ${running}`)
       await new Promise(setImmediate)
-      pile.isOpen = staysOpen
+      pile.needsRerun = staysOpen
       running--
     }
-    const pile: Omit<Runnable, 'isOpen'> & { isOpen: boolean; did: string[] } = {
+    const pile: Omit<SchedulableGroup, 'needsRerun'> & { needsRerun: boolean; did: string[] } = {
       did,
-      isOpen: false,
-      onlyWaited: kind === 'waited' || kind === 'waits',
-      begin: run('begin', kind !== 'sure'),
-      confirm: run('confirm', kind === 'waits'),
-      repeat: run('repeat', false),
+      needsRerun: false,
+      wasOnlyStarved: kind === 'waited' || kind === 'waits',
+      runFirstPass: run('begin', kind !== 'sure'),
+      runSecondPass: run('confirm', kind === 'waits'),
+      runAlone: run('repeat', false),
     }
     return pile
   })
-  const room = { sure: jobs, most: jobs, few: 2, isIdle: async () => false }
-  await inPasses(piles, room, { begin: () => {}, finish: ({ did }) => did.push('finish') })
+  const room = { initial: jobs, max: jobs, low: 2, isIdle: async () => false }
+  await markInPasses(piles, room, { begin: () => {}, finish: ({ did }) => did.push('finish') })
   return piles.map(({ did }) => did.join(', '))
 }
 

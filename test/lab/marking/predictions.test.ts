@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseLab } from '../../../src/lab/language/lab-file.ts'
-import { blankOf } from '../../../src/lab/marking/blank.ts'
-import { predictionCell, tickedIn } from '../../../src/lab/marking/predictions.ts'
+import { makeHandout } from '../../../src/lab/marking/blank.ts'
+import { matchPredictions, predictionCell } from '../../../src/lab/marking/predictions.ts'
 import { labContext } from '../../../src/lab/suites/lab-files.ts'
 import { fence, keyOf, keyText, papers } from './papers.ts'
 
@@ -19,7 +19,7 @@ const KEY = keyText(who('two') + TODO)
 /** What the cell of the block says for a solution. */
 const cell = (solution: string, text = KEY, block = 'crash'): string => {
   const key = keyOf(text)
-  return predictionCell(key.predictions.get(block) ?? [], tickedIn(solution, key))
+  return predictionCell(key.predictions.get(block) ?? [], matchPredictions(solution, key))
 }
 
 it('what was ticked, and whether it is right, by the question as it reads', () => {
@@ -33,7 +33,7 @@ it('what was ticked, and whether it is right, by the question as it reads', () =
 it.each(['[X]', '[ x ]', '[x ]', '[v]', '[✓]', '[✗]', '[×]', '[х]', '☑', '☒️'])('%s is a tick, in a handout too', (tick) => {
   const solution = who().replace('[ ] two', `${tick} two`)
   expect(cell(solution)).toBe('right: two')
-  expect(blankOf(solution)).toBe(blankOf(who()))
+  expect(makeHandout(solution)).toBe(makeHandout(who()))
 })
 
 it('a question that the key puts in other words by now is known by its choices', () => {
@@ -43,7 +43,7 @@ it('a question that the key puts in other words by now is known by its choices',
 
 it('a handout does not say why a choice is wrong', () => {
   const told = who('two').replace('] one', '] one\n  no: it is the\n  last')
-  expect(blankOf(told)).toBe(blankOf(who()))
+  expect(makeHandout(told)).toBe(makeHandout(who()))
   expect(cell(who('two'), keyText(told + TODO))).toBe('right: two')
 })
 
@@ -80,12 +80,12 @@ it('a question belongs to the next todo below it, or to the last one', () => {
 })
 
 it('a handout is the key with todos emptied but for comments, nothing ticked and nothing explained; it reads as a lab', () => {
-  const handout = blankOf(KEY)
+  const handout = makeHandout(KEY)
   const lost = KEY.split('\n').filter((line) => !handout.split('\n').includes(line))
   expect(lost).toEqual(['- [x] two', 'because: so', '> kill n1'])
   expect(handout).toContain('- [ ] two\n')
   expect(parseLab(handout, 'handout.md', labContext)).toMatchObject({ ok: true })
-  expect(blankOf(handout)).toBe(handout)
+  expect(makeHandout(handout)).toBe(handout)
 })
 
 it('a key may not leave a question open, have no todo, or judge nothing', () => {
@@ -96,11 +96,11 @@ it('a key may not leave a question open, have no todo, or judge nothing', () => 
   expect(() => keyOf(keyText(TODO.replace('check crash', 'check crash points=0')))).toThrow(
     /key\.md:13: lab check takes one name, and points=1 to/,
   )
-  expect(keyOf(keyText(TODO.replace('check crash', 'check crash points=20'))).worth).toEqual(new Map([['crash', 20]]))
+  expect(keyOf(keyText(TODO.replace('check crash', 'check crash points=20'))).maxPoints).toEqual(new Map([['crash', 20]]))
 })
 
 it('a folder is no key', async () => {
-  const { readKey } = await import('../../../src/lab/marking/key.ts')
+  const { readAnswerKey: readKey } = await import('../../../src/lab/marking/key.ts')
   expect(() => readKey(papers({ 'a.md': KEY, 'b.md': KEY }))).toThrow(/--key takes one lab, and .* is 2/)
 })
 

@@ -1,23 +1,23 @@
 import { csvFormatRows } from 'd3-dsv'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { COLUMNS } from '../../../src/lab/marking/csv.ts'
+import { MARK_COLUMNS } from '../../../src/lab/marking/csv.ts'
 import { joinMarks } from '../../../src/lab/marking/join-marks.ts'
 import { MarksTable } from '../../../src/lab/marking/marks-table.ts'
-import { readCsv } from '../../../src/lab/marking/read-csv.ts'
+import { parseMarksCsv } from '../../../src/lab/marking/read-csv.ts'
 
-const HEAD = COLUMNS.join(',')
+const HEAD = MARK_COLUMNS.join(',')
 const ROW = ['Jiří', 'crash', '2', '3', '', '', '7', 'same', '7: 2, 8: 2', 'w1', '1']
 const USUAL = `${HEAD}\r\nJiří,crash,2,3,,,7,same,"7: 2, 8: 2",w1,1\r\n`
 const quoted = (cells: readonly string[]): string[] => cells.map((cell) => `"${cell}"`)
 const joined = (...texts: string[]): string => joinMarks(texts.map((text) => ({ file: 'm.csv', text }))).text
 
 test.each([
-  ['quotes around every cell', `${quoted(COLUMNS)}\n${quoted(ROW)}\n`],
+  ['quotes around every cell', `${quoted(MARK_COLUMNS)}\n${quoted(ROW)}\n`],
   ['capitals', USUAL.replace(HEAD, HEAD.toUpperCase())],
   ['blanks after commas', USUAL.replace(/,(?! )/g, ', ')],
-  ['blanks around quotes', `${quoted(COLUMNS).join(' , ')}\n${quoted(ROW).join(' , ')}\n`],
-  ['another order of columns', `${COLUMNS.toReversed()}\n${quoted(ROW).toReversed()}\n`],
+  ['blanks around quotes', `${quoted(MARK_COLUMNS).join(' , ')}\n${quoted(ROW).join(' , ')}\n`],
+  ['another order of columns', `${MARK_COLUMNS.toReversed()}\n${quoted(ROW).toReversed()}\n`],
   ['a sep= line', `sep=,\r\n${USUAL}`],
   ['empty lines before the head', `\n\n${USUAL}`],
   ['a line of blanks', `${USUAL}   \r\n`],
@@ -28,13 +28,13 @@ test.each([
 })
 
 test.each([';', '\t'])('cells may be separated by %j', (separator) => {
-  const text = `${quoted(COLUMNS).join(separator)}\n${ROW.join(separator)}\n`
+  const text = `${quoted(MARK_COLUMNS).join(separator)}\n${ROW.join(separator)}\n`
   expect(joined(`${HEAD}\n`, text)).toBe(USUAL)
   expect(joined(`${HEAD}\n`, `sep=${separator}\n${text}`)).toBe(USUAL)
 })
 
 test('a table that is continued keeps its sep= line, its order and the columns of the teacher', () => {
-  const text = `sep=;\r\nPoints;${COLUMNS.toReversed().join(';')}\r\n9;1;w1;;same;7;;;3;2;crash;ada\r\n`
+  const text = `sep=;\r\nPoints;${MARK_COLUMNS.toReversed().join(';')}\r\n9;1;w1;;same;7;;;3;2;crash;ada\r\n`
   const table = new MarksTable('m.csv', text, { separator: ',', excel: false })
   expect(table.text()).toBe(text)
   expect([...table.marked]).toEqual(['w1'])
@@ -42,7 +42,7 @@ test('a table that is continued keeps its sep= line, its order and the columns o
 
 test.each([
   ['a missing column', USUAL.replace('points', 'score'), 'its first line has no column points.'],
-  ['an unknown separator', `sep=|\n${COLUMNS.join('|')}\n`, 'm.csv:1: sep=| cannot be read'],
+  ['an unknown separator', `sep=|\n${MARK_COLUMNS.join('|')}\n`, 'm.csv:1: sep=| cannot be read'],
   ['a quote that is not closed', `${USUAL}"bob,crash\n${USUAL}`, 'm.csv:3: a cell begins with "'],
 ])('%s is named', (_, text, why) => {
   expect(() => joined(text)).toThrow(why)
@@ -58,7 +58,7 @@ test('stray blanks do not double a row, and a total is no student', () => {
 test('any cells are read as they were written', () => {
   const cell = fc.string({ unit: fc.constantFrom(...'a ,;"\t\n'), maxLength: 6 })
   const property = fc.property(fc.array(fc.array(cell, { minLength: 2, maxLength: 4 }), { minLength: 1, maxLength: 4 }), (rows) => {
-    expect(readCsv('m.csv', `${HEAD}\n${csvFormatRows(rows)}\n`).rows).toEqual(rows)
+    expect(parseMarksCsv('m.csv', `${HEAD}\n${csvFormatRows(rows)}\n`).rows).toEqual(rows)
   })
   fc.assert(property, { seed: 1, numRuns: 300 })
 })

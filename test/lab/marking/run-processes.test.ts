@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { RunOrder } from '../../../src/lab/marking/one-run.ts'
-import { RunProcesses } from '../../../src/lab/marking/run-processes.ts'
+import type { SubmissionRunRequest } from '../../../src/lab/marking/one-run.ts'
+import { RunnerPool } from '../../../src/lab/marking/run-processes.ts'
 import { readLabs } from '../../../src/lab/suites/lab-files.ts'
 import { leftAfter, type Mark, mark } from '../../slow/marked.ts'
 import { freshFolder } from '../real-lab.ts'
@@ -9,13 +9,13 @@ import { fence, keyText, papers } from './papers.ts'
 
 const calm = new AbortController().signal
 
-function orderOf(...lines: readonly string[]): RunOrder {
+function orderOf(...lines: readonly string[]): SubmissionRunRequest {
   const [source] = readLabs({ paths: [join(papers({ 'one.md': keyText(fence('lab', ...lines)) }), 'one.md')], stdin: null, tags: [] })
   if (source === undefined) throw new Error('no lab')
   return { source, mode: 'raft', seed: '5', patience: 1, baseDir: freshFolder(), namesServers: false }
 }
 
-function statuses({ outcome }: Awaited<ReturnType<RunProcesses['runOnce']>>): readonly string[] {
+function statuses({ outcome }: Awaited<ReturnType<RunnerPool['runOnce']>>): readonly string[] {
   return outcome.result.cases.map(({ status }) => status)
 }
 
@@ -31,7 +31,7 @@ function livingFromNow(): Mark['living'] {
 
 test('each of two labs at once runs in a process of its own, and no process is left', async () => {
   const living = livingFromNow()
-  const processes = new RunProcesses()
+  const processes = new RunnerPool()
   const ran = await Promise.all([processes.runOnce(orderOf('> put a 1'), calm), processes.runOnce(orderOf('> get a', '1'), calm)])
   expect(ran.map(statuses)).toEqual([['passed'], ['failed']])
   const marking = [...living().values()].filter((line) => line.includes('marking.js'))
@@ -42,7 +42,7 @@ test('each of two labs at once runs in a process of its own, and no process is l
 
 test('a process that dies is told, and the next lab has a new one', async () => {
   const living = livingFromNow()
-  const processes = new RunProcesses()
+  const processes = new RunnerPool()
   const ran = processes.runOnce(orderOf('> put a 1', '> expect leader = none within 60s'), calm)
   const lost = expect(ran).rejects.toThrow('the process that ran it ended')
   const [pid] = await vi.waitUntil(() => [...living()].find(([, line]) => line.includes('marking.js')))
@@ -54,7 +54,7 @@ test('a process that dies is told, and the next lab has a new one', async () => 
 })
 
 test('who interrupts ends the lab', async () => {
-  const processes = new RunProcesses()
+  const processes = new RunnerPool()
   const stopping = new AbortController()
   const ran = processes.runOnce(orderOf('> put a 1', '> expect leader = none within 60s'), stopping.signal)
   stopping.abort()

@@ -1,11 +1,11 @@
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { nameSeed } from '../../../src/lab/marking/paper.ts'
-import { findSolutions, type Solution } from '../../../src/lab/marking/solutions.ts'
+import { seedFromFileName } from '../../../src/lab/marking/paper.ts'
+import { findSubmissions, type SubmissionFile } from '../../../src/lab/marking/solutions.ts'
 import { papers } from './papers.ts'
 
-const students = (found: readonly Solution[]): string[] => found.map(({ student }) => student)
+const students = (found: readonly SubmissionFile[]): string[] => found.map(({ student }) => student)
 
 it('a folder stands for its .md files, in subfolders too; hidden ones and the key are nobody’s', () => {
   const folder = papers({
@@ -17,7 +17,7 @@ it('a folder stands for its .md files, in subfolders too; hidden ones and the ke
     '__MACOSX/x.md': '',
     'key.md': 'k',
   })
-  const found = findSolutions([folder, join(folder, 'ada.md')], join(folder, 'key.md'))
+  const found = findSubmissions([folder, join(folder, 'ada.md')], join(folder, 'key.md'))
   expect(students(found)).toEqual(['ada', 'bob', 'Eve Øst', 'notes'])
   expect(found[0]?.content).toEqual({ ok: true, text: 'a' })
 })
@@ -25,13 +25,13 @@ it('a folder stands for its .md files, in subfolders too; hidden ones and the ke
 it('who handed in nothing that can be marked is in the list all the same', () => {
   const folder = papers({ 'bob/lab.md': 'b', 'cem/lab.txt': 'c', '.git/x': '' })
   mkdirSync(join(folder, 'ann'))
-  const found = findSolutions([folder], 'key.md')
+  const found = findSubmissions([folder], 'key.md')
   expect(found.map(({ student, content }) => `${student}: ${content.ok ? content.text : content.why}`)).toEqual([
     'lab: b',
     'ann: it is a folder without a .md file',
     'cem: it is a folder without a .md file',
   ])
-  expect(students(findSolutions([papers({ 'ada.md': 'a', 'pictures/one.png': '' })], 'key.md'))).toEqual(['ada'])
+  expect(students(findSubmissions([papers({ 'ada.md': 'a', 'pictures/one.png': '' })], 'key.md'))).toEqual(['ada'])
 })
 
 it('nobody’s work is left out because of its name', () => {
@@ -49,7 +49,7 @@ it('nobody’s work is left out because of its name', () => {
     'notes.txt': 'for me',
     'marks.csv': '',
   })
-  const found = findSolutions([folder], 'key.md').map(
+  const found = findSubmissions([folder], 'key.md').map(
     ({ student, content }) => `${student}: ${content.ok ? content.text.charAt(0) : content.why}`,
   )
   expect(found).toEqual([
@@ -63,7 +63,7 @@ it('nobody’s work is left out because of its name', () => {
     'notes: f',
   ])
   const twice = papers({ 'ada.md': '', 'ada.markdown': '' })
-  expect(students(findSolutions([twice], 'key.md'))).toEqual(['ada.markdown', 'ada'])
+  expect(students(findSubmissions([twice], 'key.md'))).toEqual(['ada.markdown', 'ada'])
 })
 
 it('who is in a folder for a group is not left out either', () => {
@@ -77,7 +77,7 @@ it('who is in a folder for a group is not left out either', () => {
     'tue/fay/lab.md': '',
   }
   const folder = papers({ ...files, 'tue/gil/lab.png': '', 'tue/eve/notes.md': '', 'tue/eve/screen.png': '' })
-  expect(students(findSolutions([folder], 'key.md'))).toEqual([
+  expect(students(findSubmissions([folder], 'key.md'))).toEqual([
     'mon/ada',
     'mon/bob',
     'mon/cem',
@@ -91,7 +91,7 @@ it('who is in a folder for a group is not left out either', () => {
 
 it('beside the solutions of others a file of any kind is somebody’s', () => {
   const others = { 'bob.pptx': 'PK\0', 'cem.tar': 'x\0\0', 'dan.py': 'kill n1', 'eve.md~': '', '~$bob.docx': '', 'marks.xlsx': '' }
-  const found = findSolutions([papers({ 'ada.md': '', ...others })], 'key.md')
+  const found = findSubmissions([papers({ 'ada.md': '', ...others })], 'key.md')
   expect(found.map(({ student, content }) => `${student}: ${content.ok ? content.text : content.why}`)).toEqual([
     'ada: ',
     'bob: it is no plain text: save the text as bob.md',
@@ -102,9 +102,9 @@ it('beside the solutions of others a file of any kind is somebody’s', () => {
 
 it('students of one name are told apart by their folders', () => {
   const folder = papers({ 'x/ada/lab.md': '', 'x/bob/lab.md': '', 'y/ada/lab.md': '', 'y/eve.md': '' })
-  expect(students(findSolutions([folder], 'key.md'))).toEqual(['x/ada/lab', 'bob/lab', 'y/ada/lab', 'y/eve'])
+  expect(students(findSubmissions([folder], 'key.md'))).toEqual(['x/ada/lab', 'bob/lab', 'y/ada/lab', 'y/eve'])
   const alike = papers({ 'ada.md': '', 'ada.MD': '' })
-  expect(students(findSolutions([alike], 'key.md'))).toEqual(['ada', 'ada (2)'])
+  expect(students(findSubmissions([alike], 'key.md'))).toEqual(['ada', 'ada (2)'])
 })
 
 it('who handed in several files, or one that is called after the exercise, is known by the folder', () => {
@@ -116,7 +116,7 @@ it('who handed in several files, or one that is called after the exercise, is kn
     'dan.md': '',
     'eve.jpg': '',
   })
-  expect(students(findSolutions([folder], 'key.md'))).toEqual([
+  expect(students(findSubmissions([folder], 'key.md'))).toEqual([
     'Ann Lee_12/lab (1)',
     'Ann Lee_12/lab',
     'Bo_13/lab',
@@ -131,7 +131,7 @@ it('what is no readable text is a student with a reason; a path that leads nowhe
   mkdirSync(join(folder, 'bob.md'))
   symlinkSync('/dev/zero', join(folder, 'endless.md'))
   symlinkSync(join(folder, 'nowhere'), join(folder, 'broken.md'))
-  const why = new Map(findSolutions([folder], 'key.md').map(({ student, content }) => [student, content.ok ? 'ok' : content.why]))
+  const why = new Map(findSubmissions([folder], 'key.md').map(({ student, content }) => [student, content.ok ? 'ok' : content.why]))
   expect(Object.fromEntries(why)).toEqual({
     ada: 'ok',
     bob: 'it is a folder without a .md file',
@@ -140,9 +140,9 @@ it('what is no readable text is a student with a reason; a path that leads nowhe
     long: 'it has 300000 bytes; 262144 are the most',
   })
   mkdirSync(join(folder, 'empty'))
-  expect(findSolutions([join(folder, 'empty')], 'key.md')).toMatchObject([{ student: 'empty', content: { ok: false } }])
-  expect(() => findSolutions([join(folder, 'nobody.md')], 'key.md')).toThrow(/there is no .*nobody\.md/)
-  expect(() => findSolutions([join(folder, 'ada.md')], join(folder, 'ada.md'))).toThrow(/no solution in/)
+  expect(findSubmissions([join(folder, 'empty')], 'key.md')).toMatchObject([{ student: 'empty', content: { ok: false } }])
+  expect(() => findSubmissions([join(folder, 'nobody.md')], 'key.md')).toThrow(/there is no .*nobody\.md/)
+  expect(() => findSubmissions([join(folder, 'ada.md')], join(folder, 'ada.md'))).toThrow(/no solution in/)
 })
 
 it('links in a circle cost only those who handed them in', () => {
@@ -150,7 +150,7 @@ it('links in a circle cost only those who handed them in', () => {
   symlinkSync(join(folder, 'loop.md'), join(folder, 'loop.md'))
   symlinkSync(folder, join(folder, 'circle', 'back'))
   symlinkSync(join(folder, 'circle', 'again'), join(folder, 'circle', 'again'))
-  const found = findSolutions([folder, join(folder, 'loop.md')], 'key.md')
+  const found = findSubmissions([folder, join(folder, 'loop.md')], 'key.md')
   expect(found.map(({ student, content }) => [student, content.ok ? content.text : content.why])).toEqual([
     ['ada', 'a'],
     ['bob/lab', 'b'],
@@ -160,8 +160,8 @@ it('links in a circle cost only those who handed them in', () => {
 })
 
 it('a name has one seed, however its letters are composed, and another name another one', () => {
-  expect(nameSeed('ada')).toBe('260250381')
-  expect(nameSeed('Zo\u00eb')).toBe(nameSeed('Zoe\u0308'))
-  expect(nameSeed('/class/anna/lab.md')).toBe(nameSeed('lab'))
-  expect(new Set(['ada', 'bob', 'eve', 'Ada'].map(nameSeed)).size).toBe(4)
+  expect(seedFromFileName('ada')).toBe('260250381')
+  expect(seedFromFileName('Zo\u00eb')).toBe(seedFromFileName('Zoe\u0308'))
+  expect(seedFromFileName('/class/anna/lab.md')).toBe(seedFromFileName('lab'))
+  expect(new Set(['ada', 'bob', 'eve', 'Ada'].map(seedFromFileName)).size).toBe(4)
 })

@@ -1,8 +1,8 @@
 /** When points are certain: runs are made up, so each case is the one it is about. */
 import { expect, it } from 'vitest'
-import type { Attempt } from '../../../src/lab/marking/attempt.ts'
-import { conclude } from '../../../src/lab/marking/conclude.ts'
-import { Trial } from '../../../src/lab/marking/trial.ts'
+import type { MarkingAttempt } from '../../../src/lab/marking/attempt.ts'
+import { combineSeedMarks } from '../../../src/lab/marking/conclude.ts'
+import { SeedSampler } from '../../../src/lab/marking/trial.ts'
 import type { MarkRow } from '../../../src/lab/marking/types.ts'
 
 const OF = 3
@@ -19,25 +19,25 @@ interface Told {
 async function mark(script: Readonly<Record<string, readonly Told[]>>, all = false, repeats = running, amongFew = false) {
   const left = new Map(Object.entries(script).map(([seed, runs]) => [seed, [...runs]]))
   const ran: string[] = []
-  const trial = new Trial({
+  const trial = new SeedSampler({
     seeds: Object.keys(script),
-    all,
-    most: new Map([['it', OF]]),
+    requireAllSeeds: all,
+    maxPoints: new Map([['it', OF]]),
     run: async (seed) => {
       const told = left.get(seed)?.shift()
       if (told === undefined) throw new Error(`${seed} ran once too often`)
       ran.push(seed)
       const { busy = false, spoiled = null, starved = false } = told
-      const attempt = { seed, suites: [{}], unkept: [], spoiled, busy, starved } as unknown as Attempt
+      const attempt = { seed, suites: [{}], saveErrors: [], spoiled, busy, starved } as unknown as MarkingAttempt
       return { attempt, points: new Map([['it', told.points]]) }
     },
   })
-  await trial.begin(running)
-  if (amongFew && trial.onlyWaited) await trial.confirm(running)
+  await trial.runSeeds(running)
+  if (amongFew && trial.wasOnlyStarved) await trial.rerunOnce(running)
   const beside = ran.join(' ')
-  await trial.repeat(repeats)
+  await trial.rerunAlone(repeats)
   const rows = trial.samples.map((sample) => ({ sample, rows: [rowOf(sample.points.get('it') ?? 0)] }))
-  const [row] = conclude(rows, trial.needed)
+  const [row] = combineSeedMarks(rows, trial.minReliableRuns)
   return { row, beside, alone: ran.slice(beside === '' ? 0 : beside.split(' ').length).join(' ') }
 }
 

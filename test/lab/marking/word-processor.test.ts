@@ -1,29 +1,29 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { readKey } from '../../../src/lab/marking/key.ts'
-import { predictionCell, tickedIn } from '../../../src/lab/marking/predictions.ts'
-import { takeBlocks } from '../../../src/lab/marking/take.ts'
-import { asTyped } from '../../../src/lab/marking/word-processor.ts'
+import { readAnswerKey } from '../../../src/lab/marking/key.ts'
+import { matchPredictions, predictionCell } from '../../../src/lab/marking/predictions.ts'
+import { extractBlocks } from '../../../src/lab/marking/take.ts'
+import { undoAutocorrect } from '../../../src/lab/marking/word-processor.ts'
 import { exercises } from './exercises.ts'
 
 const [exercise] = exercises().filter(({ name }) => name === 'two-truths')
-const key = readKey(exercise?.key ?? '')
+const key = readAnswerKey(exercise?.key ?? '')
 const right = readFileSync(`${exercise?.solutions}/right.md`, 'utf8')
 
 /** What is marked: the commands and the ticks. */
 function readingOf(text: string): unknown {
-  const typed = asTyped(text)
-  const { lab, refused } = takeBlocks(key, 'ada.txt', typed)
+  const typed = undoAutocorrect(text)
+  const { lab, refused } = extractBlocks(key, 'ada.txt', typed)
   const blocks = lab?.runs.flatMap(({ parts }) =>
     parts.flatMap((part) => (part.kind === 'lab' && part.role.kind === 'todo' ? part.steps : [])),
   )
-  const ticked = tickedIn(typed, key)
+  const ticked = matchPredictions(typed, key)
   const predictions = [...key.predictions.values()].map((asked) => predictionCell(asked, ticked))
   return { refused, commands: blocks?.map(({ command, expected }) => [command.text, expected]), predictions }
 }
 
 it('text that is as it was typed stays', () => {
-  expect(asTyped(right)).toBe(right)
+  expect(undoAutocorrect(right)).toBe(right)
 })
 
 it.each<[string, (text: string) => string]>([

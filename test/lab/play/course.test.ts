@@ -1,12 +1,12 @@
 /** What each lesson of the course has. */
 import { expect, test } from 'vitest'
-import { lessonOf } from '../../../src/lab/play/lesson.ts'
+import { createLesson } from '../../../src/lab/play/lesson.ts'
 import { lessonList } from '../../../src/lab/play/lessons.ts'
-import { orderOf } from '../../../src/lab/play/questions.ts'
+import { choiceOrder } from '../../../src/lab/play/questions.ts'
 import { readLabs } from '../../../src/lab/suites/lab-files.ts'
 
 const paths = lessonList(new Map()).flatMap(({ name, week }) => (week.startsWith('Week') ? [name] : []))
-const lessons = readLabs({ paths, stdin: null, tags: [] }).flatMap((source) => source.lab.runs.map((run) => lessonOf(source, run)))
+const lessons = readLabs({ paths, stdin: null, tags: [] }).flatMap((source) => source.lab.runs.map((run) => createLesson(source, run)))
 
 test('a task, a question with a reason for each wrong choice, and the rule in one sentence', () => {
   expect(lessons.length).toBeGreaterThan(100)
@@ -28,7 +28,7 @@ test('a task, a question with a reason for each wrong choice, and the rule in on
 test('a question that comes back has no choice in its first place', () => {
   for (const [shuffle, lesson] of lessons.entries()) {
     const at = lesson.parts.findIndex(({ kind }) => kind === 'predict')
-    const [first, again] = [orderOf({ lesson, shuffle }, at, false), orderOf({ lesson, shuffle }, at, true)]
+    const [first, again] = [choiceOrder({ lesson, shuffle }, at, false), choiceOrder({ lesson, shuffle }, at, true)]
     expect(again.toSorted()).toEqual(first.toSorted())
     expect(again.filter((choice, place) => first[place] === choice)).toEqual([])
   }

@@ -1,22 +1,22 @@
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { chooseRun, lessonOf, placeOfHeading, playCommand } from '../../../src/lab/play/lesson.ts'
+import { chooseRun, createLesson, findHeadingIndex, playCommand } from '../../../src/lab/play/lesson.ts'
 import {
   type LessonInfo,
   lessonLines,
   lessonList,
-  meantLesson,
+  lessonLoadError,
   nextLesson,
   readLesson,
-  someLines,
-  whyNoLesson,
+  suggestLesson,
+  weekOrThemeLines,
 } from '../../../src/lab/play/lessons.ts'
 import type { LessonProgress } from '../../../src/lab/play/progress.ts'
-import { movedLessons, weeks } from '../../../src/lab/suites/course.ts'
+import { movedLessons, readCourseWeeks } from '../../../src/lab/suites/course.ts'
 import { readLabs } from '../../../src/lab/suites/lab-files.ts'
-import { labsFolder, shippedName } from '../../../src/lab/suites/shipped-labs.ts'
-import { reproduction } from '../../../src/lab/suites/suite-result.ts'
+import { bundledLabName, labsFolder } from '../../../src/lab/suites/shipped-labs.ts'
+import { reproductionCommand } from '../../../src/lab/suites/suite-result.ts'
 import { papers } from '../marking/papers.ts'
 import { lessonFrom, sourceOf } from './playing.ts'
 
@@ -47,10 +47,10 @@ test('every theme has a title in the guide, and every file of a lab a line in th
   const lessons = lessonList(new Map())
   const themes = new Set(lessons.map(({ theme }) => theme).filter((theme) => theme !== ''))
   expect(themes.size).toBeGreaterThan(10)
-  for (const theme of themes) expect(someLines(lessons, theme)?.[0]).toMatch(/^[A-Z]/)
-  const files = readLabs({ paths: [labsFolder()], stdin: null, tags: [] }).map(({ file }) => shippedName(resolve(file)))
+  for (const theme of themes) expect(weekOrThemeLines(lessons, theme)?.[0]).toMatch(/^[A-Z]/)
+  const files = readLabs({ paths: [labsFolder()], stdin: null, tags: [] }).map(({ file }) => bundledLabName(resolve(file)))
   expect(lessons.map(({ name }) => name).sort()).toEqual(files.sort())
-  expect(weeks().flatMap(({ title }) => /^Week (\d+): [A-Z]/.exec(title)?.[1] ?? [])).toEqual(
+  expect(readCourseWeeks().flatMap(({ title }) => /^Week (\d+): [A-Z]/.exec(title)?.[1] ?? [])).toEqual(
     [...Array(13).keys()].map((at) => `${at + 1}`),
   )
 })
@@ -88,7 +88,7 @@ test('a lesson whose questions were not right at last is run, not learnt', () =>
 test.each([null, begun, done, { ...done, right: 0 }])('the shipped lessons are listed whole within 80 columns: %j', (progress) => {
   const lessons = lessonList(new Map()).map((lesson) => ({ ...lesson, progress }))
   const all = lessonLines(lessons)
-  expect([...all, ...(someLines(lessons, 'dynamo') ?? [])].filter((line) => line.length > 80)).toEqual([])
+  expect([...all, ...(weekOrThemeLines(lessons, 'dynamo') ?? [])].filter((line) => line.length > 80)).toEqual([])
   for (const { title } of lessons) expect(all.join('\n')).toContain(title)
 })
 
@@ -102,7 +102,7 @@ test('the next one is what was begun, else the first that is not finished; after
 })
 
 test('a lesson is known without its theme, and nearly', () => {
-  expect(['split-vote', 'election/split-vot', 'smoek', 'zzz'].map(meantLesson)).toEqual([
+  expect(['split-vote', 'election/split-vot', 'smoek', 'zzz'].map(suggestLesson)).toEqual([
     'election/split-vote',
     'election/split-vote',
     'smoke',
@@ -112,7 +112,7 @@ test('a lesson is known without its theme, and nearly', () => {
 
 test('a prompt shows the week of the next lesson, or the week or theme that is named, and how to begin', () => {
   const lessons = [info('log/a', done), info('network/b'), info('network/c')]
-  expect(someLines(lessons, null, [])).toEqual([
+  expect(weekOrThemeLines(lessons, null, [])).toEqual([
     'Week 4: The network',
     '   4 min  network/b  NETWORK/B',
     '   4 min  network/c  NETWORK/C',
@@ -122,10 +122,10 @@ test('a prompt shows the week of the next lesson, or the week or theme that is n
     'next: play network/b   (NETWORK/B, 4 min)',
   ])
   const log = '✓  4 min  log/a  LOG/A (learnt, 1 of 1 predictions right)'
-  expect(someLines(lessons, 'log', [])?.slice(0, 2)).toEqual(['The log', log])
-  expect(someLines(lessons, '3', [])?.slice(0, 2)).toEqual(['Week 3: The log', log])
-  expect(someLines(lessons, 'nets', [])).toBeNull()
-  expect(someLines(lessons, '14', [])).toBeNull()
+  expect(weekOrThemeLines(lessons, 'log', [])?.slice(0, 2)).toEqual(['The log', log])
+  expect(weekOrThemeLines(lessons, '3', [])?.slice(0, 2)).toEqual(['Week 3: The log', log])
+  expect(weekOrThemeLines(lessons, 'nets', [])).toBeNull()
+  expect(weekOrThemeLines(lessons, '14', [])).toBeNull()
 })
 
 test('the list says by week what is done, how far, how right, what is still to come, and the exact next command', () => {
@@ -156,30 +156,30 @@ test('the list says by week what is done, how far, how right, what is still to c
 
 test('a heading is found by its text or its only begin; another proposes the nearest', () => {
   const lesson = lessonFrom('---\nmode: raft\n---\n# Title\n## The first\n```lab\n> get a\n```\n## The second\ntext\n')
-  expect(placeOfHeading(lesson, 'the SECOND')).toBe(3)
-  expect(placeOfHeading(lesson, 'the s')).toBe(3)
-  expect(() => placeOfHeading(lesson, 'The secnd')).toThrow('lesson.md has no heading "The secnd". Did you mean "The second"?')
-  expect(() => placeOfHeading(lesson, 'The')).toThrow('it has "Title", "The first", "The second"')
+  expect(findHeadingIndex(lesson, 'the SECOND')).toBe(3)
+  expect(findHeadingIndex(lesson, 'the s')).toBe(3)
+  expect(() => findHeadingIndex(lesson, 'The secnd')).toThrow('lesson.md has no heading "The secnd". Did you mean "The second"?')
+  expect(() => findHeadingIndex(lesson, 'The')).toThrow('it has "Title", "The first", "The second"')
 })
 
 test('a theme, and a file that does not parse, are no lesson: whoever would close a lab for it hears so before', () => {
   const folder = papers({ 'slip.md': '---\nmode: raft\n---\n# Slip\n```lab\n> kil n1\n```\n' })
-  expect(whyNoLesson('election/split-vote')).toBeNull()
-  expect(whyNoLesson('soak')).toBe('play takes one lab, and soak holds 2: soak/long soak/short')
-  expect(whyNoLesson(join(folder, 'slip.md'))).toMatch(/slip\.md:6: .*kil/)
-  expect(whyNoLesson('split-vote')).toBe('there is no split-vote. Did you mean election/split-vote?')
+  expect(lessonLoadError('election/split-vote')).toBeNull()
+  expect(lessonLoadError('soak')).toBe('play takes one lab, and soak holds 2: soak/long soak/short')
+  expect(lessonLoadError(join(folder, 'slip.md'))).toMatch(/slip\.md:6: .*kil/)
+  expect(lessonLoadError('split-vote')).toBe('there is no split-vote. Did you mean election/split-vote?')
 })
 
 test('a command line for people names a file so that a shell takes it for one word', () => {
   expect(playCommand('my lab.md', 'dynamo')).toBe("splitbrain play 'my lab.md' --mode dynamo")
   expect(playCommand(join(labsFolder(), 'dynamo', 'cap.md'), null)).toBe('splitbrain play dynamo/cap')
-  expect(reproduction("ann's lab.md", '7', 2)).toBe("splitbrain run 'ann'\\''s lab.md' --seed 7 --patience 2")
+  expect(reproductionCommand("ann's lab.md", '7', 2)).toBe("splitbrain run 'ann'\\''s lab.md' --seed 7 --patience 2")
 })
 
 test('of a lab for two stores the first is played unless one is named', () => {
   const [source] = readLabs({ paths: ['dynamo/cap'], stdin: null, tags: [] })
   if (source === undefined) throw new Error('no cap')
-  expect(lessonOf(source, chooseRun(source, null))).toMatchObject({ mode: 'raft', otherModes: ['dynamo'] })
+  expect(createLesson(source, chooseRun(source, null))).toMatchObject({ mode: 'raft', otherModes: ['dynamo'] })
   expect(chooseRun(source, 'dynamo').mode).toBe('dynamo')
   expect(() => chooseRun(sourceOf('---\nmode: raft\n---\n```lab\n> get a\n```\n'), 'dynamo')).toThrow(
     'lesson.md is not for dynamo; it is for raft',

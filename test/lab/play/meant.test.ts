@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import type { ParsedCommand } from '../../../src/lab/language/ast.ts'
 import { parseLine } from '../../../src/lab/language/parse.ts'
 import type { SetContext } from '../../../src/lab/language/resolve.ts'
-import { meant } from '../../../src/lab/play/meant.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { matchCommand } from '../../../src/lab/play/meant.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { modes } from '../../../src/modes/registry.ts'
 
 const context: SetContext = {
@@ -13,7 +13,7 @@ const context: SetContext = {
   state: (id) => (id === 'n5' ? 'dead' : 'live'),
   last: [],
   clients: ['c1', 'c2'],
-  random: seeded('1'),
+  random: seededRandom('1'),
   variable: (name) => (name === 'old' ? ['n2'] : undefined),
 }
 
@@ -52,5 +52,5 @@ test.each([
   ['set pre-vote=off check-quorum=off', 'set check-quorum=off pre-vote=off', 'written'],
   ['sleep n1 for=9s', 'sleep n1', null],
 ] as const)('%s: %s is %s', (wanted, typed, found) => {
-  expect(meant(command(wanted), command(typed), context)).toBe(found)
+  expect(matchCommand(command(wanted), command(typed), context)).toBe(found)
 })

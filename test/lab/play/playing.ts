@@ -2,9 +2,9 @@
 
 import { Lab } from '../../../src/lab/lab.ts'
 import { parseLab } from '../../../src/lab/language/lab-file.ts'
-import { optionsFrom } from '../../../src/lab/options-from.ts'
-import { chooseRun, lessonOf } from '../../../src/lab/play/lesson.ts'
-import { Player } from '../../../src/lab/play/player.ts'
+import { optionsFromSettings } from '../../../src/lab/options-from.ts'
+import { chooseRun, createLesson } from '../../../src/lab/play/lesson.ts'
+import { LessonPlayer } from '../../../src/lab/play/player.ts'
 import type { LessonProgress } from '../../../src/lab/play/progress.ts'
 import type { Lesson, PlayState } from '../../../src/lab/play/types.ts'
 import type { LabSource } from '../../../src/lab/suites/lab-files.ts'
@@ -22,17 +22,17 @@ export function sourceOf(text: string): LabSource {
 
 export function lessonFrom(text: string, mode: string | null = null): Lesson {
   const source = sourceOf(text)
-  return lessonOf(source, chooseRun(source, mode))
+  return createLesson(source, chooseRun(source, mode))
 }
 
 export interface Playing {
   readonly lab: Lab
-  readonly player: Player
+  readonly player: LessonPlayer
   readonly events: readonly LabEvent[]
   readonly kept: readonly LessonProgress[]
   /** An empty Enter; resolves with the state once nothing is under way. */
   enter(): Promise<PlayState>
-  say(input: Parameters<Player['say']>[0]): Promise<PlayState>
+  say(input: Parameters<LessonPlayer['handleInput']>[0]): Promise<PlayState>
 }
 
 export async function play(text: string, until: number | null = null): Promise<Playing> {
@@ -40,9 +40,17 @@ export async function play(text: string, until: number | null = null): Promise<P
   const labRun = chooseRun(source, null)
   const mode = findMode(labRun.mode)
   if (mode === null) throw new Error(`no mode ${labRun.mode}`)
-  const run = { ...optionsFrom(mode, labRun.given), baseDir: freshFolder(), patience: 1 }
+  const run = { ...optionsFromSettings(mode, labRun.given), baseDir: freshFolder(), patience: 1 }
   const kept: LessonProgress[] = []
-  const player = new Player({ source, labRun, run, until, paceMs: 0, keep: (progress) => kept.push(progress), next: () => null })
+  const player = new LessonPlayer({
+    source,
+    labRun,
+    run,
+    until,
+    paceMs: 0,
+    saveProgress: (progress) => kept.push(progress),
+    next: () => null,
+  })
   const lab = await Lab.open(run)
   const events: LabEvent[] = []
   lab.on('event', (event) => events.push(event))
@@ -53,5 +61,5 @@ export async function play(text: string, until: number | null = null): Promise<P
     await player.settled()
     return player.state
   }
-  return { lab, player, events, kept, enter: () => after(() => player.goOn()), say: (input) => after(() => player.say(input)) }
+  return { lab, player, events, kept, enter: () => after(() => player.advance()), say: (input) => after(() => player.handleInput(input)) }
 }

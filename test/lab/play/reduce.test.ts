@@ -1,8 +1,8 @@
 /** Every key in every phase, without a cluster. */
 import { expect, test } from 'vitest'
-import { countsOf } from '../../../src/lab/play/lesson.ts'
-import { orderOf } from '../../../src/lab/play/questions.ts'
-import { type Move, nextStop, reducePlay, retryFrom, startPlay } from '../../../src/lab/play/reduce.ts'
+import { progressCounts } from '../../../src/lab/play/lesson.ts'
+import { choiceOrder } from '../../../src/lab/play/questions.ts'
+import { nextStopIndex, type PlayTransition, reducePlay, retryStartIndex, startPlay } from '../../../src/lab/play/reduce.ts'
 import type { PlayInput, PlayState } from '../../../src/lab/play/types.ts'
 import type { CaseResult, CaseStatus } from '../../../src/report/result.ts'
 import { block, labText } from '../runner.ts'
@@ -39,8 +39,8 @@ function result(at: number, status: CaseStatus): CaseResult {
 }
 
 /** Inputs one after the other; the last move. */
-function after(...inputs: readonly PlayInput[]): Move {
-  return inputs.reduce<Move>(({ state }, input) => reducePlay(state, input), { state: startPlay(LESSON), effects: [] })
+function after(...inputs: readonly PlayInput[]): PlayTransition {
+  return inputs.reduce<PlayTransition>(({ state }, input) => reducePlay(state, input), { state: startPlay(LESSON), effects: [] })
 }
 
 const enter: PlayInput = { type: 'go-on', changes: null }
@@ -167,22 +167,22 @@ test('at the end Enter judges; what ends badly in the background is told', () =>
 test('a question that was answered wrongly comes back at the end, until it is right or left open', () => {
   const last = after(...toLast, { type: 'choose', choice: 0 }, enter, end(10), enter)
   expect(last).toMatchObject({ state: { phase: { kind: 'asking', at: 1, again: { wrong: null } } }, effects: [] })
-  expect(countsOf(last.state)).toMatchObject({ right: 0, learnt: 0, asked: 2 })
+  expect(progressCounts(last.state)).toMatchObject({ right: 0, learnt: 0, asked: 2 })
   const wrong = reducePlay(last.state, { type: 'choose', choice: 0 })
   expect(wrong.state.phase).toEqual({ kind: 'asking', at: 1, again: { wrong: 0 } })
   const right = reducePlay(wrong.state, { type: 'choose', choice: 1 })
   expect(right.state.phase).toEqual({ kind: 'asking', at: 9, again: { wrong: null } })
   const open = reducePlay(right.state, enter)
   expect(open.effects).toEqual([{ type: 'judge' }])
-  expect(countsOf(open.state)).toMatchObject({ right: 0, learnt: 1, asked: 2 })
+  expect(progressCounts(open.state)).toMatchObject({ right: 0, learnt: 1, asked: 2 })
 })
 
 test('choices are shuffled, each asking in its own way, and none is lost', () => {
   const text = `\`\`\`predict\nWhich?\n${['a', 'b', 'c', 'd', 'e'].map((one) => `- [${one === 'a' ? 'x' : ' '}] ${one}\n`).join('')}because: so.\n\`\`\`\n`
   const lesson = lessonFrom(labText(text + block('One', ['> put a 1'])))
   const at = lesson.parts.findIndex(({ kind }) => kind === 'predict')
-  expect(orderOf(startPlay(lesson), at, false)).toEqual([0, 1, 2, 3, 4])
-  const orders = [1, 2, 3].flatMap((shuffle) => [false, true].map((again) => orderOf(startPlay(lesson, null, shuffle), at, again)))
+  expect(choiceOrder(startPlay(lesson), at, false)).toEqual([0, 1, 2, 3, 4])
+  const orders = [1, 2, 3].flatMap((shuffle) => [false, true].map((again) => choiceOrder(startPlay(lesson, null, shuffle), at, again)))
   for (const order of orders) expect([...order].sort()).toEqual([0, 1, 2, 3, 4])
   expect(new Set(orders.map(String)).size).toBeGreaterThan(3)
 })
@@ -195,13 +195,13 @@ test('the set-up to a heading asks nothing and runs what comes before it', () =>
 })
 
 test('a question that the set-up passed by is asked at the end, so a lesson that is played in two parts can be learnt', () => {
-  const onFrom = (...inputs: readonly PlayInput[]): Move =>
-    inputs.reduce<Move>(({ state }, input) => reducePlay(state, input), { state: startPlay(LESSON, 8), effects: [] })
+  const onFrom = (...inputs: readonly PlayInput[]): PlayTransition =>
+    inputs.reduce<PlayTransition>(({ state }, input) => reducePlay(state, input), { state: startPlay(LESSON, 8), effects: [] })
   const last = onFrom({ type: 'opened' }, { type: 'rebuilt', failed: null }, { type: 'choose', choice: 1 }, enter, end(10), enter)
   expect(last.state.phase).toEqual({ kind: 'asking', at: 1, again: { wrong: null } })
-  expect(countsOf(reducePlay(last.state, { type: 'choose', choice: 1 }).state)).toMatchObject({ right: 1, learnt: 2, asked: 2 })
+  expect(progressCounts(reducePlay(last.state, { type: 'choose', choice: 1 }).state)).toMatchObject({ right: 1, learnt: 2, asked: 2 })
   const open = reducePlay(last.state, enter)
-  expect([open.effects, countsOf(open.state).learnt]).toEqual([[{ type: 'judge' }], 1])
+  expect([open.effects, progressCounts(open.state).learnt]).toEqual([[{ type: 'judge' }], 1])
 })
 
 test('keys that mean nothing now change nothing', () => {
@@ -212,6 +212,6 @@ test('keys that mean nothing now change nothing', () => {
 })
 
 test('where things are', () => {
-  expect([0, 1, 2, 8, 10, 11].map((from) => nextStop(LESSON, from))).toEqual([1, 1, 3, 9, 10, 11])
-  expect([3, 7, 10].map((at) => retryFrom(LESSON, at))).toEqual([3, 5, 10])
+  expect([0, 1, 2, 8, 10, 11].map((from) => nextStopIndex(LESSON, from))).toEqual([1, 1, 3, 9, 10, 11])
+  expect([3, 7, 10].map((at) => retryStartIndex(LESSON, at))).toEqual([3, 5, 10])
 })

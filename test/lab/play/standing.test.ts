@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest'
-import { changesBetween, followed, type NodeStanding, type Standing } from '../../../src/lab/play/standing.ts'
+import { applyFaultDiff, diffFaultStates, type FaultState, type NodeFaultState } from '../../../src/lab/play/standing.ts'
 
 const sound = { lost: false, skewMs: 0, drift: 0, slowMs: 0, full: false, fail: false }
-const node = (id: string, change: Partial<NodeStanding> = {}): NodeStanding => ({ id, state: 'live', ...sound, ...change })
-const nodes = (...changed: readonly NodeStanding[]): NodeStanding[] =>
+const node = (id: string, change: Partial<NodeFaultState> = {}): NodeFaultState => ({ id, state: 'live', ...sound, ...change })
+const nodes = (...changed: readonly NodeFaultState[]): NodeFaultState[] =>
   ['n1', 'n2', 'n3', 'n10'].map((id) => changed.find((one) => one.id === id) ?? node(id))
-const still: Standing = { cluster: 'run-1', nodes: nodes(), network: [], chaos: null, load: null, settings: { n: '3' } }
-const between = (was: Partial<Standing>, now: Partial<Standing>) => changesBetween({ ...still, ...was }, { ...still, ...now })
+const still: FaultState = { cluster: 'run-1', nodes: nodes(), network: [], chaos: null, load: null, settings: { n: '3' } }
+const between = (was: Partial<FaultState>, now: Partial<FaultState>) => diffFaultStates({ ...still, ...was }, { ...still, ...now })
 
 test('what is as it was asks for nothing', () => {
   expect(between({ network: ['cut n1 | n2'] }, { network: ['cut n1 | n2'] })).toBeNull()
 })
 
 test('every step between the states of a node has its word and its way back, nodes in their order', () => {
-  const step = (was: NodeStanding['state'], now: NodeStanding['state']) =>
+  const step = (was: NodeFaultState['state'], now: NodeFaultState['state']) =>
     between(
       { nodes: nodes(node('n10', { state: was }), node('n2', { state: was })) },
       { nodes: nodes(node('n10', { state: now }), node('n2', { state: now })) },
@@ -68,18 +68,18 @@ test('a reset, other members and lost data only a fresh cluster undoes', () => {
 
 test('what the lab does later happens to its own picture too, and what the student did stays out of it', () => {
   const meddled = { ...still, nodes: nodes(node('n1', { state: 'dead' })), network: ['cut n1 | n2'], settings: { n: '2' } }
-  const later: Standing = {
+  const later: FaultState = {
     ...meddled,
     nodes: [...nodes(node('n1', { state: 'dead' }), node('n2', { slowMs: 5 })).filter(({ id }) => id !== 'n3'), node('n4')],
     network: ['cut n1 | n2', 'isolate n4'],
     load: 'load start',
   }
-  expect(followed(still, meddled, later)).toEqual({
+  expect(applyFaultDiff(still, meddled, later)).toEqual({
     ...still,
     nodes: [node('n1'), node('n2', { slowMs: 5 }), node('n10'), node('n4')],
     network: ['isolate n4'],
     load: 'load start',
   })
   const fresh = { ...later, cluster: 'run-2' }
-  expect(followed(still, meddled, fresh)).toBe(fresh)
+  expect(applyFaultDiff(still, meddled, fresh)).toBe(fresh)
 })

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { pageOfRun } from '../../../src/report/page/fitted.ts'
+import { renderPageWithinLimit } from '../../../src/report/page/fitted.ts'
 import { block, labText } from '../runner.ts'
 import { play } from './playing.ts'
 
@@ -17,5 +17,5 @@ test('a lesson that failed is still failed, in its result and on its page, when 
   }
   const result: unknown = JSON.parse(readFileSync(join(lab.folder, 'result.json'), 'utf8'))
   expect(result).toMatchObject({ kind: 'lab', status: 'failed', cases: [{ heading: 'One', status: 'failed' }] })
-  expect(await pageOfRun(lab.folder)).toContain('✗</span> failed')
+  expect(await renderPageWithinLimit(lab.folder)).toContain('✗</span> failed')
 })

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { reducePlay, startPlay } from '../../../src/lab/play/reduce.ts'
 import type { PlayInput } from '../../../src/lab/play/types.ts'
-import { viewNow } from '../../../src/lab/play/view-now.ts'
+import { requestedView } from '../../../src/lab/play/view-now.ts'
 import { block, labText } from '../runner.ts'
 import { lessonFrom } from './playing.ts'
 
@@ -23,7 +23,7 @@ test('it comes with its command, or with its task', () => {
   let state = reducePlay(startPlay(lesson), { type: 'opened' }).state
   const after = (input: PlayInput): string | null => {
     state = reducePlay(state, input).state
-    return viewNow(state)
+    return requestedView(state)
   }
   expect(after({ type: 'go-on', changes: null })).toBeNull()
   expect(after({ type: 'turn-begun', at, line: steps[1]?.line ?? 0 })).toBe('links')

@@ -1,11 +1,11 @@
 /** What the nodes have of the key that was used last, told when it changes. */
 import { expect, test } from 'vitest'
-import type { KeyCopy } from '../../../src/host/ipc.ts'
-import { keyCopy } from '../../../src/host/key-copy.ts'
-import { type Copied, Copies } from '../../../src/lab/samples/copies.ts'
+import type { WatchedKey } from '../../../src/host/ipc.ts'
+import { toWatchedKey } from '../../../src/host/key-copy.ts'
+import { KeyCopySampler, type KeyCopySource } from '../../../src/lab/samples/copies.ts'
 import type { NodeView } from '../../../src/modes/mode.ts'
 
-const copy = (key: string, value: string | null, more: Partial<KeyCopy> = {}): KeyCopy => ({
+const copy = (key: string, value: string | null, more: Partial<WatchedKey> = {}): WatchedKey => ({
   key,
   value,
   hinted: null,
@@ -13,10 +13,10 @@ const copy = (key: string, value: string | null, more: Partial<KeyCopy> = {}): K
   ...more,
 })
 
-function cluster(copies: Readonly<Record<string, KeyCopy | null>>, dead: readonly string[] = []) {
+function cluster(copies: Readonly<Record<string, WatchedKey | null>>, dead: readonly string[] = []) {
   const watched: string[] = []
-  const run: Copied = {
-    mode: { readsFrom: () => 'lead' },
+  const run: KeyCopySource = {
+    mode: { readSource: () => 'lead' },
     settings: {},
     cluster: { watchKey: (key) => void watched.push(key), copyOf: (id) => copies[id] ?? null },
     views: () =>
@@ -27,13 +27,13 @@ function cluster(copies: Readonly<Record<string, KeyCopy | null>>, dead: readonl
 
 test('nobody is asked for a key before one is used, and for each only once', () => {
   const { run, watched } = cluster({ n1: copy('city', 'Oslo') })
-  const copies = new Copies()
-  expect(copies.look(run)).toBeNull()
-  copies.use(run, 'city')
-  copies.use(run, 'city')
+  const copies = new KeyCopySampler()
+  expect(copies.sample(run)).toBeNull()
+  copies.watchKey(run, 'city')
+  copies.watchKey(run, 'city')
   expect(watched).toEqual(['city'])
-  expect(copies.look(run)?.copies).toEqual({ key: 'city', readsFrom: 'lead', held: [['n1', 'Oslo']] })
-  expect(copies.look(run)).toBeNull()
+  expect(copies.sample(run)?.copies).toEqual({ key: 'city', readsFrom: 'lead', held: [['n1', 'Oslo']] })
+  expect(copies.sample(run)).toBeNull()
 })
 
 test('the dead say nothing, nor those who have not heard of the key; a copy for another node counts', () => {
@@ -44,22 +44,22 @@ test('the dead say nothing, nor those who have not heard of the key; a copy for 
     n4: copy('cart', null, { elsewhere: true }),
   }
   const { run } = cluster(held, ['n3'])
-  const copies = new Copies()
-  copies.use(run, 'cart')
-  expect(copies.look(run)?.copies.held).toEqual([['n1', 'eggs']])
+  const copies = new KeyCopySampler()
+  copies.watchKey(run, 'cart')
+  expect(copies.sample(run)?.copies.held).toEqual([['n1', 'eggs']])
 })
 
 test('a mode whose nodes keep no keys watches none', () => {
   const { run, watched } = cluster({ n1: null })
   const jobs = { ...run, mode: {} }
-  const copies = new Copies()
-  copies.use(jobs, 'photo')
-  expect(copies.look(jobs)).toBeNull()
+  const copies = new KeyCopySampler()
+  copies.watchKey(jobs, 'photo')
+  expect(copies.sample(jobs)).toBeNull()
   expect(watched).toEqual([])
 })
 
 test('a long value does not travel with every status', () => {
-  expect(keyCopy('k', { key: 'k', value: 'x'.repeat(60_000), applied: 3 })?.value).toHaveLength(80)
-  expect(keyCopy('k', { value: null, elsewhere: true })).toEqual({ key: 'k', value: null, hinted: null, elsewhere: true })
-  expect(keyCopy('k', null)).toBeNull()
+  expect(toWatchedKey('k', { key: 'k', value: 'x'.repeat(60_000), applied: 3 })?.value).toHaveLength(80)
+  expect(toWatchedKey('k', { value: null, elsewhere: true })).toEqual({ key: 'k', value: null, hinted: null, elsewhere: true })
+  expect(toWatchedKey('k', null)).toBeNull()
 })

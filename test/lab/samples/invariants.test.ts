@@ -1,10 +1,10 @@
 /** The lab's own rows: what checkers say so far, findings and deaths; told when a colour changes, and else now and then. */
 import { describe, expect, test } from 'vitest'
 import type { Verdict } from '../../../src/check/types.ts'
-import { Invariants } from '../../../src/lab/samples/invariants.ts'
-import { type Judge, LiveVerdict, type Written } from '../../../src/lab/samples/live-verdict.ts'
+import { InvariantSampler } from '../../../src/lab/samples/invariants.ts'
+import { type CheckFunction, type HistoryPrefix, IncrementalChecker } from '../../../src/lab/samples/live-verdict.ts'
 
-const NOTHING: Written = { path: 'history.jsonl', events: 0, bytes: 0 }
+const NOTHING: HistoryPrefix = { path: 'history.jsonl', events: 0, bytes: 0 }
 
 function verdict(word: Verdict['verdict'], why = 'because', operations = 3): Verdict {
   return { verdict: word, why, witness: [], operations, open: 0 }
@@ -13,12 +13,12 @@ function verdict(word: Verdict['verdict'], why = 'because', operations = 3): Ver
 let clockMs = 0
 
 /** Ten seconds between two looks; ten bytes an event. */
-async function looked(judge: Judge, ...looks: readonly Partial<Written>[]) {
+async function looked(judge: CheckFunction, ...looks: readonly Partial<HistoryPrefix>[]) {
   clockMs = 0
-  const live = new LiveVerdict('linearizable', judge, () => clockMs)
+  const live = new IncrementalChecker('linearizable', judge, () => clockMs)
   for (const look of looks) {
     clockMs += 10_000
-    await live.look({ ...NOTHING, bytes: 10 * (look.events ?? 0), ...look })
+    await live.poll({ ...NOTHING, bytes: 10 * (look.events ?? 0), ...look })
   }
   return live.row
 }
@@ -30,16 +30,16 @@ describe('a verdict so far', () => {
     expect(await looked(async () => verdict('valid'), { events: 2 })).toEqual({ name, holds: true, why: '3 operations' })
     expect(await looked(async () => verdict('unknown', 'out of time'), { events: 2 })).toEqual({ name, holds: null, why: 'out of time' })
     const answers = [verdict('valid'), verdict('invalid', 'stale read'), verdict('valid')]
-    const inTurn: Judge = async () => answers.shift() ?? verdict('unknown')
+    const inTurn: CheckFunction = async () => answers.shift() ?? verdict('unknown')
     expect(await looked(inTurn, { events: 2 }, { events: 4 }, { events: 6 })).toEqual({ name, holds: false, why: 'stale read' })
     expect(answers).toHaveLength(1)
-    const breaks: Judge = () => Promise.reject(new Error('no thread'))
+    const breaks: CheckFunction = () => Promise.reject(new Error('no thread'))
     expect(await looked(breaks, { events: 2 })).toEqual({ name, holds: null, why: 'the checker broke: no thread' })
   })
 
   test('judges only what is new, as much of the file as is whole, and never too much', async () => {
     const asked: (number | undefined)[] = []
-    const judge: Judge = async ({ bytes }) => {
+    const judge: CheckFunction = async ({ bytes }) => {
       asked.push(bytes)
       return verdict('valid')
     }
@@ -56,15 +56,15 @@ describe('a verdict so far', () => {
 
   test('of a history that outgrew it between two looks the longest beginning that it may judge is judged a last time', async () => {
     const asked: (number | undefined)[] = []
-    const judge: Judge = async ({ bytes = 0 }) => {
+    const judge: CheckFunction = async ({ bytes = 0 }) => {
       asked.push(bytes)
       return verdict('valid', 'because', bytes / 10)
     }
     clockMs = 0
-    const live = new LiveVerdict('linearizable', judge, () => clockMs)
+    const live = new IncrementalChecker('linearizable', judge, () => clockMs)
     const at = async (ms: number, events: number): Promise<unknown> => {
       clockMs = ms
-      await live.look({ ...NOTHING, events, bytes: events * 100 })
+      await live.poll({ ...NOTHING, events, bytes: events * 100 })
       return [live.row.holds, live.row.why]
     }
     expect(await at(2_000, 6_000)).toEqual([true, '60000 operations'])
@@ -77,14 +77,14 @@ describe('a verdict so far', () => {
   })
 
   test('where no beginning was right before it grew too long, the row claims none', async () => {
-    const never: Judge = () => Promise.reject(new Error('not asked'))
+    const never: CheckFunction = () => Promise.reject(new Error('not asked'))
     const none = { holds: null, why: 'more than is judged while it runs; check linearizable judges it' }
     expect(await looked(never, { events: 30_000 })).toMatchObject(none)
   })
 
   test('the next look waits for long where one took long', async () => {
     let looks = 0
-    const slow: Judge = async (_, begun) => {
+    const slow: CheckFunction = async (_, begun) => {
       looks++
       begun()
       clockMs += 1_000
@@ -96,20 +96,20 @@ describe('a verdict so far', () => {
 
   test('what is asked after a short look is judged within two seconds, however long its thread took to start', async () => {
     const answers = [verdict('valid'), verdict('invalid', 'stale read')]
-    const judge: Judge = async (_, begun) => {
+    const judge: CheckFunction = async (_, begun) => {
       clockMs += 300
       begun()
       return answers.shift() ?? verdict('unknown')
     }
     clockMs = 0
-    const live = new LiveVerdict('linearizable', judge, () => clockMs)
+    const live = new IncrementalChecker('linearizable', judge, () => clockMs)
     clockMs = 2_000
-    await live.look({ ...NOTHING, events: 2, bytes: 20 })
+    await live.poll({ ...NOTHING, events: 2, bytes: 20 })
     const judgedMs = clockMs
-    await live.look({ ...NOTHING, events: 4, bytes: 40 })
+    await live.poll({ ...NOTHING, events: 4, bytes: 40 })
     expect(live.row.holds).toBe(true)
     clockMs = judgedMs + 1_700
-    await live.look({ ...NOTHING, events: 4, bytes: 40 })
+    await live.poll({ ...NOTHING, events: 4, bytes: 40 })
     expect(live.row).toMatchObject({ holds: false, why: 'stale read' })
   })
 
@@ -125,8 +125,9 @@ describe('a verdict so far', () => {
 
 describe('rows of the lab', () => {
   const damaged = new Map<string, string>()
-  const fresh = (): Invariants => new Invariants({ settings: {}, mode: { checks: [] }, damage: (id) => damaged.get(id) })
-  const rows = (invariants: Invariants, nowMs: number) => invariants.look([], NOTHING, nowMs)?.rows.map(({ holds, why }) => [holds, why])
+  const fresh = (): InvariantSampler => new InvariantSampler({ settings: {}, mode: { finalChecks: [] }, damage: (id) => damaged.get(id) })
+  const rows = (invariants: InvariantSampler, nowMs: number) =>
+    invariants.sample([], NOTHING, nowMs)?.rows.map(({ holds, why }) => [holds, why])
   const died = (node: string, reason: string) => ({ time: 1, type: 'exit', text: `${node} ${reason}: why`, node, reason })
 
   test('a finding and a death are red, each alone, with the line that told of them', () => {
@@ -136,12 +137,12 @@ describe('rows of the lab', () => {
       [true, 'none did'],
     ])
     expect(rows(invariants, 5_000)).toBeUndefined()
-    invariants.hear({ time: 1, type: 'finding', text: 'FINDING unhealthy for 5 s' })
+    invariants.onEvent({ time: 1, type: 'finding', text: 'FINDING unhealthy for 5 s' })
     expect(rows(invariants, 5_050)).toEqual([
       [false, 'FINDING unhealthy for 5 s'],
       [true, 'none did'],
     ])
-    invariants.hear(died('n2', 'crashed'))
+    invariants.onEvent(died('n2', 'crashed'))
     expect(rows(invariants, 5_100)).toEqual([
       [false, 'FINDING unhealthy for 5 s'],
       [false, 'n2 crashed: why'],
@@ -151,16 +152,20 @@ describe('rows of the lab', () => {
   test('a node that halts on the disk that the lab damaged does what it must; one that crashes does not', () => {
     damaged.set('n3', 'disk flip')
     const invariants = fresh()
-    invariants.hear(died('n3', 'halted'))
+    invariants.onEvent(died('n3', 'halted'))
     expect(rows(invariants, 0)?.[1]).toEqual([true, 'n3 halted, as it must: disk flip'])
-    invariants.hear(died('n3', 'crashed'))
+    invariants.onEvent(died('n3', 'crashed'))
     expect(rows(invariants, 100)?.[1]).toEqual([false, 'n3 crashed: why'])
   })
 
   test('what green rests on changes all the time, and is told every two seconds; a change of colour at once', () => {
     let [holds, seen] = [true, 0]
-    const watch = { look: () => {}, hear: () => {}, rows: () => [{ name: 'r', holds, why: `up to ${seen}` }] }
-    const invariants = new Invariants({ settings: {}, mode: { checks: [], watch: () => watch }, damage: () => undefined })
+    const watch = { checkStatuses: () => {}, onEvent: () => {}, rows: () => [{ name: 'r', holds, why: `up to ${seen}` }] }
+    const invariants = new InvariantSampler({
+      settings: {},
+      mode: { finalChecks: [], createInvariantWatch: () => watch },
+      damage: () => undefined,
+    })
     const told = (nowMs: number) => rows(invariants, nowMs)?.[0]
     expect(told(0)).toEqual([true, 'up to 0'])
     seen = 7
@@ -172,9 +177,13 @@ describe('rows of the lab', () => {
 
   test('a rule that breaks is an event once, a finding and a death are events already', () => {
     let holds = true
-    const watch = { look: () => {}, hear: () => {}, rows: () => [{ name: 'r', holds, why: 'seen' }] }
-    const invariants = new Invariants({ settings: {}, mode: { checks: [], watch: () => watch }, damage: () => undefined })
-    invariants.hear({ time: 1, type: 'finding', text: 'FINDING unhealthy for 5 s' })
+    const watch = { checkStatuses: () => {}, onEvent: () => {}, rows: () => [{ name: 'r', holds, why: 'seen' }] }
+    const invariants = new InvariantSampler({
+      settings: {},
+      mode: { finalChecks: [], createInvariantWatch: () => watch },
+      damage: () => undefined,
+    })
+    invariants.onEvent({ time: 1, type: 'finding', text: 'FINDING unhealthy for 5 s' })
     expect(invariants.newlyBroken()).toEqual([])
     holds = false
     expect(invariants.newlyBroken()).toEqual([{ name: 'r', holds: false, why: 'seen' }])

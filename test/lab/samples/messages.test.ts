@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { MessageSamples, MOST_ALIKE, MOST_COMMON, MOST_DROPPED, MOST_RECORDS, sampleMessages } from '../../../src/lab/samples/messages.ts'
+import { MAX_COMMON, MAX_DROPPED, MAX_PER_TYPE, MAX_RECORDS, MessageSampler, sampleMessages } from '../../../src/lab/samples/messages.ts'
 import { encode } from '../../../src/machine/codec.ts'
 import type { TraceRecord } from '../../../src/net/types.ts'
 import { Outbox } from '../../../src/node/outbox.ts'
@@ -44,8 +44,8 @@ it('keeps dropped and rare ones among thousands of heartbeats, in order of time,
   ]
   const { records, left } = sampleMessages(trace, 7)
   const count = (wanted: string) => records.filter(([, , , type, fate]) => `${type} ${fate}` === wanted).length
-  expect([count('vote passed'), count('vote-reply passed'), count('append loss')]).toEqual([3, 2, MOST_DROPPED])
-  expect(count('heartbeat passed')).toBe(MOST_ALIKE)
+  expect([count('vote passed'), count('vote-reply passed'), count('append loss')]).toEqual([3, 2, MAX_DROPPED])
+  expect(count('heartbeat passed')).toBe(MAX_PER_TYPE)
   expect(records.map(([at]) => at)).toEqual(records.map(([at]) => at).toSorted((a, b) => a - b))
   expect(left + records.length).toBe(trace.length + 7)
 })
@@ -60,16 +60,16 @@ it('shows each common kind: what answers is not crowded out by a storm of questi
   const { records, left } = sampleMessages([...trace, ...many(80, 900, 'append')])
   const kinds = ['pre-vote', 'pre-vote-reply', 'vote', 'heartbeat']
   const shown = kinds.map((kind) => records.filter(([, , , type]) => type.replace('+2', '') === kind).length)
-  expect(shown).toEqual(kinds.map(() => MOST_ALIKE))
-  expect(records.length).toBe(MOST_COMMON)
-  expect(left).toBe(970 - MOST_COMMON)
+  expect(shown).toEqual(kinds.map(() => MAX_PER_TYPE))
+  expect(records.length).toBe(MAX_COMMON)
+  expect(left).toBe(970 - MAX_COMMON)
 })
 
 it('never names more than it may, whatever is dropped and rare', () => {
   const types = Array.from({ length: 100 }, (_, i) => many(5, i * 5, `kind-${i}`)).flat()
   const { records, left } = sampleMessages([...types, ...many(300, 500, 'append', { fate: 'cut' })])
-  expect(records.length).toBe(MOST_RECORDS)
-  expect(left).toBe(800 - MOST_RECORDS)
+  expect(records.length).toBe(MAX_RECORDS)
+  expect(left).toBe(800 - MAX_RECORDS)
 })
 
 it('asks once at a time, tells what it heard, is silent when nothing was said and when the shim is gone', async () => {
@@ -79,17 +79,17 @@ it('asks once at a time, tells what it heard, is silent when nothing was said an
     new Promise<{ records: TraceRecord[]; lost: number }>((resolve, reject) => {
       answers.push((answer) => (answer instanceof Error ? reject(answer) : resolve(answer)))
     })
-  const samples = new MessageSamples({ trace }, { emit: (type, _text, fields) => told.push({ type, ...fields }) })
+  const samples = new MessageSampler({ trace }, { emit: (type, _text, fields) => told.push({ type, ...fields }) })
   samples.close()
-  const first = samples.look()
-  const meanwhile = samples.look()
+  const first = samples.poll()
+  const meanwhile = samples.poll()
   expect(answers.length).toBe(1)
   answers[0]?.({ records: [record(1, 'vote')], lost: 2 })
   await Promise.all([first, meanwhile])
-  const second = samples.look()
+  const second = samples.poll()
   answers[1]?.({ records: [], lost: 0 })
   await second
-  const gone = samples.look()
+  const gone = samples.poll()
   answers[2]?.(new Error('the shim died'))
   await gone
   expect(told).toEqual([{ type: 'messages', records: [[1, 'n1', 'n2', 'vote', 'passed', 50, '1 n1:1']], left: 2 }])

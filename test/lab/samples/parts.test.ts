@@ -1,16 +1,16 @@
 /** The parts of the sampler: a quiet cluster says little, each change is told once, and what is counted is counted since the last time. */
 import { expect, test } from 'vitest'
-import { Recorder } from '../../../src/history/recorder.ts'
+import { HistoryRecorder } from '../../../src/history/recorder.ts'
 import type { HistoryEvent } from '../../../src/history/types.ts'
-import { type HostStatus, SOUND_DISK, STEADY_CLOCK } from '../../../src/host/ipc.ts'
+import { type HostStatus, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../src/host/ipc.ts'
 import { parseLine } from '../../../src/lab/language/parse.ts'
-import { BentLinks, linkWords } from '../../../src/lab/samples/bent-links.ts'
-import { clockWords, diskWords, type Faced, Faces } from '../../../src/lab/samples/faces.ts'
-import { HostBook } from '../../../src/lab/samples/host-numbers.ts'
-import { keysIn } from '../../../src/lab/samples/keys.ts'
-import { SentMessages } from '../../../src/lab/samples/sent.ts'
-import { Tempo } from '../../../src/lab/samples/tempo.ts'
-import { Traffic } from '../../../src/lab/samples/traffic.ts'
+import { describeLinkRules, LinkFaultSampler } from '../../../src/lab/samples/bent-links.ts'
+import { clockFaultLabel, diskFaultLabel, StatusRowSampler, type StatusRowSource } from '../../../src/lab/samples/faces.ts'
+import { ResourceUsageTracker } from '../../../src/lab/samples/host-numbers.ts'
+import { keysMentionedIn } from '../../../src/lab/samples/keys.ts'
+import { SentMessageCounter } from '../../../src/lab/samples/sent.ts'
+import { ThroughputMeter } from '../../../src/lab/samples/tempo.ts'
+import { TrafficMeter } from '../../../src/lab/samples/traffic.ts'
 import { dynamo } from '../../../src/modes/dynamo/dynamo.ts'
 import type { NodeView } from '../../../src/modes/mode.ts'
 import { NetworkPlan } from '../../../src/net/plan.ts'
@@ -38,7 +38,7 @@ const HOST: HostStatus = {
 const host = (rssMb: number, cpuMs: number): HostStatus => ({ ...HOST, rssBytes: rssMb * 2 ** 20, cpuUs: cpuMs * 1_000 })
 
 test('memory and processor: over two seconds, small changes untold, a new life from nothing', () => {
-  const book = new HostBook()
+  const book = new ResourceUsageTracker()
   expect(book.read('n1', host(50, 0), 0)).toEqual({ rssMb: 50, cpuPercent: null })
   expect(book.read('n1', host(90, 900), 1_000)).toEqual({ rssMb: 50, cpuPercent: null })
   expect(book.read('n1', host(51.5, 100), 2_000)).toEqual({ rssMb: 50, cpuPercent: 5 })
@@ -48,17 +48,17 @@ test('memory and processor: over two seconds, small changes untold, a new life f
   expect(book.read('n1', host(40, 500), 9_000)).toEqual({ rssMb: 40, cpuPercent: null })
 })
 
-function faced(nodes: readonly NodeView[], more: Partial<Faced> = {}): Faced {
-  const cluster = { hostStatus: () => HOST, diskOf: () => SOUND_DISK, clockOf: () => STEADY_CLOCK }
+function faced(nodes: readonly NodeView[], more: Partial<StatusRowSource> = {}): StatusRowSource {
+  const cluster = { hostStatus: () => HOST, diskOf: () => NO_DISK_FAULT, clockOf: () => NO_CLOCK_FAULT }
   return { mode: {}, settings: {}, cluster, views: () => nodes, processViews: () => nodes, lostForGood: () => false, ...more }
 }
 
 const view = (id: string, state: NodeView['state'] = 'live'): NodeView => ({ id, state, status: null, statusAgeMs: 0 })
 
 test('faces are told when they change, and the ids with them; who has never run is starting, who has is restarting', () => {
-  const faces = new Faces()
-  const ids = (nodes: readonly NodeView[], more: Partial<Faced> = {}) => {
-    const sample = faces.look(faced(nodes, more), 0)
+  const faces = new StatusRowSampler()
+  const ids = (nodes: readonly NodeView[], more: Partial<StatusRowSource> = {}) => {
+    const sample = faces.sample(faced(nodes, more), 0)
     return sample === null
       ? null
       : [sample.ids.join(), sample.faces.map(({ id, state, disk }) => `${id} ${state}${disk === null ? '' : ` ${disk}`}`).join()]
@@ -72,51 +72,60 @@ test('faces are told when they change, and the ids with them; who has never run 
 })
 
 test('the dead have no memory, however much they had', () => {
-  const cluster = { hostStatus: () => host(56, 0), diskOf: () => SOUND_DISK, clockOf: () => STEADY_CLOCK }
-  const sample = new Faces().look(faced([view('n1'), view('n2', 'dead')], { cluster }), 0)
+  const cluster = { hostStatus: () => host(56, 0), diskOf: () => NO_DISK_FAULT, clockOf: () => NO_CLOCK_FAULT }
+  const sample = new StatusRowSampler().sample(faced([view('n1'), view('n2', 'dead')], { cluster }), 0)
   expect(sample?.faces.map(({ rssMb }) => rssMb)).toEqual([56, null])
 })
 
 test('a helper is called what its kind is called, unless its mode has a word for it', () => {
-  const mode: Faced['mode'] = {
-    helperKinds: [{ letter: 'v', name: 'monitor', disk: true }],
-    face: ({ id }) => ({ role: id === 'v1' ? 'witness' : null, weight: 'none', facts: [], strip: null }),
+  const mode: StatusRowSource['mode'] = {
+    helperKinds: [{ letter: 'v', name: 'monitor', hasDisk: true }],
+    statusRow: ({ id }) => ({ role: id === 'v1' ? 'witness' : null, weight: 'none', facts: [], strip: null }),
   }
-  const sample = new Faces().look(faced([view('n1'), view('v0', 'dead'), view('v1')], { mode }), 0)
+  const sample = new StatusRowSampler().sample(faced([view('n1'), view('v0', 'dead'), view('v1')], { mode }), 0)
   expect(sample?.faces.map(({ role }) => role)).toEqual([null, 'monitor', 'witness'])
 })
 
 test('disks, clocks and links in words', () => {
-  expect(diskWords(SOUND_DISK)).toBeNull()
-  expect(diskWords({ slowMs: 200, full: true, fail: false })).toBe('full, slow 200 ms')
-  expect(clockWords(STEADY_CLOCK)).toBeNull()
-  expect([60_000, -250, 1_500].map((skewMs) => clockWords({ skewMs, drift: 0 }))).toEqual(['+60 s', '-250 ms', '+1.5 s'])
-  expect(clockWords({ skewMs: 0, drift: -0.01 })).toBe('drift -1 %')
-  expect(linkWords(OPEN_LINK)).toBeNull()
-  expect(linkWords({ ...OPEN_LINK, cut: true, loss: 0.5 })).toBe('cut')
-  expect(linkWords({ ...OPEN_LINK, delayMs: 50, jitterMs: 10, loss: 0.05 })).toBe('50 ms ± 10, 5 % loss')
+  expect(diskFaultLabel(NO_DISK_FAULT)).toBeNull()
+  expect(diskFaultLabel({ slowMs: 200, full: true, fail: false })).toBe('full, slow 200 ms')
+  expect(clockFaultLabel(NO_CLOCK_FAULT)).toBeNull()
+  expect([60_000, -250, 1_500].map((skewMs) => clockFaultLabel({ skewMs, drift: 0 }))).toEqual(['+60 s', '-250 ms', '+1.5 s'])
+  expect(clockFaultLabel({ skewMs: 0, drift: -0.01 })).toBe('drift -1 %')
+  expect(describeLinkRules(OPEN_LINK)).toBeNull()
+  expect(describeLinkRules({ ...OPEN_LINK, cut: true, loss: 0.5 })).toBe('cut')
+  expect(describeLinkRules({ ...OPEN_LINK, delayMs: 50, jitterMs: 10, loss: 0.05 })).toBe('50 ms ± 10, 5 % loss')
   expect(
-    linkWords({ ...OPEN_LINK, hold: true, delayMs: 5, shape: 'exp', duplicate: 0.01, reorder: 0.02, corrupt: 0.001, rate: 125_000 }),
+    describeLinkRules({
+      ...OPEN_LINK,
+      hold: true,
+      delayMs: 5,
+      shape: 'exp',
+      duplicate: 0.01,
+      reorder: 0.02,
+      corrupt: 0.001,
+      rate: 125_000,
+    }),
   ).toBe('held, 5 ms exp, 1 % dup, 2 % reorder, 0.1 % corrupt, 1 mbit/s')
 })
 
 test('links are told when they change, also when it is because somebody came; straight ones at first are no news', () => {
   const plan = new NetworkPlan()
   for (const id of ['n1', 'n2', 'n3']) plan.addEndpoint(id)
-  const links = new BentLinks()
-  expect(links.look(plan)).toBeNull()
+  const links = new LinkFaultSampler()
+  expect(links.sample(plan)).toBeNull()
   plan.isolate(['n1'])
-  expect(links.look(plan)?.bent.map(({ from, to, words }) => `${from}>${to} ${words}`)).toEqual([
+  expect(links.sample(plan)?.bent.map(({ from, to, words }) => `${from}>${to} ${words}`)).toEqual([
     'n1>n2 cut',
     'n1>n3 cut',
     'n2>n1 cut',
     'n3>n1 cut',
   ])
-  expect(links.look(plan)).toBeNull()
+  expect(links.sample(plan)).toBeNull()
   plan.addEndpoint('c0')
-  expect(links.look(plan)?.bent).toHaveLength(6)
+  expect(links.sample(plan)?.bent).toHaveLength(6)
   plan.heal()
-  expect(links.look(plan)).toEqual({ type: 'links', bent: [] })
+  expect(links.sample(plan)).toEqual({ type: 'links', bent: [] })
 })
 
 function done(type: HistoryEvent['type'], process: number, ms: number): HistoryEvent {
@@ -124,9 +133,9 @@ function done(type: HistoryEvent['type'], process: number, ms: number): HistoryE
 }
 
 test('tempo counts what ended since it was last taken, and knows what is under way', () => {
-  const tempo = new Tempo()
+  const tempo = new ThroughputMeter()
   const hear = (...events: readonly HistoryEvent[]): void => {
-    for (const event of events) tempo.hear(event)
+    for (const event of events) tempo.record(event)
   }
   hear(done('invoke', 1, 0), done('invoke', 2, 1))
   expect([tempo.busy, tempo.take()]).toEqual([true, { ok: 0, fail: 0, info: 0, p50Ms: null, p99Ms: null }])
@@ -137,9 +146,9 @@ test('tempo counts what ended since it was last taken, and knows what is under w
 
 test('the tempo goes on when the history is full', () => {
   let nowNs = 0
-  const recorder = new Recorder({ nowNs: () => nowNs, limit: 2 })
-  const tempo = new Tempo()
-  recorder.listen((event) => tempo.hear(event))
+  const recorder = new HistoryRecorder({ nowNs: () => nowNs, limit: 2 })
+  const tempo = new ThroughputMeter()
+  recorder.listen((event) => tempo.record(event))
   for (let i = 0; i < 5; i++) {
     const operation = recorder.begin('c1', { f: 'get', key: 'x', value: null, timeoutMs: 1_000 })
     nowNs += 4e6
@@ -156,28 +165,28 @@ function counted(passed: number, dropped: Readonly<Record<string, number>> = {})
 }
 
 test('traffic is what passed and dropped since the last time, without the probe; an endpoint that came back counts from nothing', () => {
-  const traffic = new Traffic()
-  traffic.look({ links: { 'n1>n2': counted(10), 'p0>n1': counted(99), 'n2>n1': counted(5, { cut: 1, loss: 2 }) } })
-  traffic.look({ links: { 'n1>n2': counted(12), 'n2>n1': counted(1) } })
+  const traffic = new TrafficMeter()
+  traffic.update({ links: { 'n1>n2': counted(10), 'p0>n1': counted(99), 'n2>n1': counted(5, { cut: 1, loss: 2 }) } })
+  traffic.update({ links: { 'n1>n2': counted(12), 'n2>n1': counted(1) } })
   expect(traffic.takeLinks()).toEqual({
     links: [
       ['n1', 'n2', 12, 0],
       ['n2', 'n1', 6, 3],
     ],
   })
-  traffic.look({ links: { 'n1>n2': counted(12), 'n2>n1': counted(1) } })
+  traffic.update({ links: { 'n1>n2': counted(12), 'n2>n1': counted(1) } })
   expect(traffic.takeLinks()).toEqual({ links: [] })
 })
 
 test('of thousands of links the busiest are told, and how many are not', () => {
-  const traffic = new Traffic()
-  traffic.look({ links: Object.fromEntries(Array.from({ length: 1_000 }, (_, i) => [`n${i}>n0`, counted(i)])) })
+  const traffic = new TrafficMeter()
+  traffic.update({ links: Object.fromEntries(Array.from({ length: 1_000 }, (_, i) => [`n${i}>n0`, counted(i)])) })
   const { links, left } = traffic.takeLinks()
   expect([links.length, left, links[0], links.at(-1)]).toEqual([400, 599, ['n999', 'n0', 999, 0], ['n600', 'n0', 600, 0]])
 })
 
 test('messages by type: what came since the last time, of each life of a node from nothing', () => {
-  const sent = new SentMessages()
+  const sent = new SentMessageCounter()
   const of = (messagesOut: Readonly<Record<string, number>>): HostStatus => ({ ...HOST, messagesOut })
   expect(
     sent.take([
@@ -204,7 +213,7 @@ test('keys are found in data, in the arguments of the mode and in sets of nodes,
   const of = (line: string): readonly string[] => {
     const parsed = parseLine(line, context)
     if (!parsed.ok) throw new Error(`${line} does not parse`)
-    return keysIn(parsed.command)
+    return keysMentionedIn(parsed.command)
   }
   expect(
     ['put cart eggs', 'get cart', 'at 1s del cart', 'kill home(cart,1)', 'ring cart', 'peek cart n1', 'status', 'kill n1'].map(of),

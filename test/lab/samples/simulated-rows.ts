@@ -5,18 +5,18 @@
 
 import { checkers } from '../../../src/check/registry.ts'
 import type { HistoryEvent } from '../../../src/history/types.ts'
-import { Invariants } from '../../../src/lab/samples/invariants.ts'
-import { type Judge, LiveVerdict } from '../../../src/lab/samples/live-verdict.ts'
+import { InvariantSampler } from '../../../src/lab/samples/invariants.ts'
+import { type CheckFunction, IncrementalChecker } from '../../../src/lab/samples/live-verdict.ts'
 import { AssertionFailed } from '../../../src/machine/assert.ts'
 import type { EndpointId } from '../../../src/machine/contract.ts'
 import { MS, SECOND } from '../../../src/machine/time.ts'
 import type { InvariantRow } from '../../../src/modes/face.ts'
 import type { Mode, NodeView } from '../../../src/modes/mode.ts'
-import { type Monitor, type NodeStep, Violation } from '../../../src/sim/monitor.ts'
-import { Run } from '../../../src/sim/run.ts'
-import { Trace } from '../../../src/sim/trace.ts'
-import type { Script, Trial } from '../../../src/sim/trial.ts'
-import { drawTrial } from '../../../src/sim/trials.ts'
+import { type InvariantChecker, type NodeStep, Violation } from '../../../src/sim/monitor.ts'
+import { SimRun } from '../../../src/sim/run.ts'
+import { SimTrace } from '../../../src/sim/trace.ts'
+import type { SimTest, Workload } from '../../../src/sim/trial.ts'
+import { drawSimTest } from '../../../src/sim/trials.ts'
 
 const TOLD_EVERY_US = 250 * MS
 /** In peace, once the clients are done. */
@@ -30,21 +30,21 @@ export interface Watched {
 
 /** All rows as they stand when the run is over. */
 export async function liveRows({ mode, seed, bug }: Watched): Promise<readonly InvariantRow[]> {
-  const drawn = drawTrial(mode, seed)
+  const drawn = drawSimTest(mode, seed)
   let history: readonly HistoryEvent[] = []
   let nowMs = 0
   const judge = judgeOf(() => history)
-  const invariants = new Invariants(
+  const invariants = new InvariantSampler(
     { settings: drawn.scenario.settings, mode, damage: () => undefined },
-    (checker) => new LiveVerdict(checker, judge, () => nowMs),
+    (checker) => new IncrementalChecker(checker, judge, () => nowMs),
   )
   const onlooker = new Onlooker(invariants)
-  const run = new Run({ mode, bug, trial: watchedOnly(drawn, onlooker), trace: new Trace(null), recorded: null })
+  const run = new SimRun({ mode, bug, test: watchedOnly(drawn, onlooker), trace: new SimTrace(null), recorded: null })
   try {
-    run.go()
+    run.execute()
   } catch (error) {
     if (!(error instanceof AssertionFailed)) throw error
-    invariants.hear({ time: run.nowUs * 1_000, type: 'exit', text: error.message, node: 'one', reason: 'crashed' })
+    invariants.onEvent({ time: run.nowUs * 1_000, type: 'exit', text: error.message, node: 'one', reason: 'crashed' })
   }
   history = run.history
   // The first asks the checker, the second has its answer.
@@ -57,7 +57,7 @@ export async function liveRows({ mode, seed, bug }: Watched): Promise<readonly I
 }
 
 /** In this thread, and of a history that is in no file. */
-export function judgeOf(history: () => readonly HistoryEvent[]): Judge {
+export function judgeOf(history: () => readonly HistoryEvent[]): CheckFunction {
   return async ({ checker, limits }) => {
     const verdict = checkers.get(checker)?.check(history(), limits)
     if (verdict === undefined) throw new Error(`there is no checker ${checker}`)
@@ -66,13 +66,21 @@ export function judgeOf(history: () => readonly HistoryEvent[]): Judge {
 }
 
 /** The drawn trial, of which only the live watch judges anything. */
-function watchedOnly({ scenario, about, floorOps, script }: Trial, monitor: Monitor): Trial {
-  const quiet: Script = {
+function watchedOnly({ scenario, description: about, minOkOps: floorOps, workload: script }: SimTest, monitor: InvariantChecker): SimTest {
+  const quiet: Workload = {
     next: (client, random) => script.next(client, random),
-    asked: (client, ask, nowUs) => script.asked(client, ask, nowUs),
-    ended: (client, result) => unlessViolated(() => script.ended(client, result)),
+    onRequest: (client, ask, nowUs) => script.onRequest(client, ask, nowUs),
+    onResult: (client, result) => unlessViolated(() => script.onResult(client, result)),
   }
-  return { scenario, about, floorOps, monitor, script: quiet, finish: (stage) => stage.rest(REST_US), judge: () => null }
+  return {
+    scenario,
+    description: about,
+    minOkOps: floorOps,
+    checker: monitor,
+    workload: quiet,
+    checkRecovery: (stage) => stage.advance(REST_US),
+    checkHistory: () => null,
+  }
 }
 
 function unlessViolated(work: () => void): void {
@@ -84,33 +92,33 @@ function unlessViolated(work: () => void): void {
 }
 
 /** Hears each node four times a second, by the node's own clock, as the lab does. */
-class Onlooker implements Monitor {
-  readonly watchesStatus = true
-  readonly marks = {}
+class Onlooker implements InvariantChecker {
+  readonly needsStatus = true
+  readonly counters = {}
   /** As told last. */
   rows: readonly InvariantRow[] = []
-  readonly #invariants: Invariants
+  readonly #invariants: InvariantSampler
   readonly #views = new Map<EndpointId, NodeView>()
   readonly #toldUs = new Map<EndpointId, number>()
 
-  constructor(invariants: Invariants) {
+  constructor(invariants: InvariantSampler) {
     this.#invariants = invariants
   }
 
   look(events: number, nowMs: number): void {
     const written = { path: 'history.jsonl', bytes: events, events }
-    this.rows = this.#invariants.look([...this.#views.values()], written, nowMs)?.rows ?? this.rows
+    this.rows = this.#invariants.sample([...this.#views.values()], written, nowMs)?.rows ?? this.rows
   }
 
-  stepped({ node, input, output, status }: NodeStep): void {
-    for (const event of output.events) this.#invariants.hear({ time: 0, type: 'node', node, event })
+  onStep({ node, input, output, status }: NodeStep): void {
+    for (const event of output.events) this.#invariants.onEvent({ time: 0, type: 'node', node, event })
     const toldUs = this.#toldUs.get(node)
     if (toldUs !== undefined && input.nowUs - toldUs < TOLD_EVERY_US) return
     this.#toldUs.set(node, input.nowUs)
     this.#see({ id: node, state: 'live', status, statusAgeMs: 0 })
   }
 
-  crashed(node: EndpointId): void {
+  onCrash(node: EndpointId): void {
     this.#toldUs.delete(node)
     this.#see({ id: node, state: 'dead', status: null, statusAgeMs: Number.POSITIVE_INFINITY })
   }
@@ -120,12 +128,12 @@ class Onlooker implements Monitor {
     this.look(0, 0)
   }
 
-  leaving(): void {}
-  durable(): void {}
-  unsettled(): null {
+  onSend(): void {}
+  onDurable(): void {}
+  unsettledReason(): null {
     return null
   }
-  row(node: EndpointId): string {
+  formatStatus(node: EndpointId): string {
     return node
   }
 }

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { Lab } from '../../../src/lab/lab.ts'
-import { optionsFrom } from '../../../src/lab/options-from.ts'
+import { optionsFromSettings } from '../../../src/lab/options-from.ts'
 import { freshFolder, must, say } from '../real-lab.ts'
 import { freshScript, type Script, toyMode } from './mode.ts'
 
@@ -16,7 +16,7 @@ beforeAll(async () => {
     { name: 'preset', value: 'fast' },
   ]
   const command = [process.execPath, fileURLToPath(new URL('./joining-node.mjs', import.meta.url))]
-  lab = await Lab.open({ ...optionsFrom(toyMode(script), given), baseDir: freshFolder(), patience: 1, command })
+  lab = await Lab.open({ ...optionsFromSettings(toyMode(script), given), baseDir: freshFolder(), patience: 1, command })
   await must(lab, 'expect healthy within 20s', 'put city Oslo timeout=10s')
 })
 afterAll(() => lab?.close())

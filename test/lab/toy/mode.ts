@@ -4,7 +4,7 @@
  */
 import type { Input, Machine, Operation, OperationResult, Output, StepInput } from '../../../src/machine/contract.ts'
 import { emptyOutput } from '../../../src/machine/contract.ts'
-import type { ClusterPort, Mode } from '../../../src/modes/mode.ts'
+import type { ClusterInspector, Mode } from '../../../src/modes/mode.ts'
 import { raft } from '../../../src/modes/raft/raft.ts'
 
 type Invoke = Extract<Input, { kind: 'control' }>
@@ -74,7 +74,7 @@ class ToyClient implements Machine {
   }
 }
 
-const homesOf = (port: ClusterPort): readonly string[] =>
+const homesOf = (port: ClusterInspector): readonly string[] =>
   port
     .nodes()
     .map(({ id }) => id)
@@ -82,19 +82,19 @@ const homesOf = (port: ClusterPort): readonly string[] =>
 
 /** Keeps Raft's name, since the node processes look theirs up in the registry. */
 export function toyMode(script: Script): Mode {
-  const { logsMembers: _, ...like } = raft
+  const { membershipInLog: _, ...like } = raft
   return {
     ...like,
     operations: [...raft.operations.filter((name) => !['cas', 'promote', 'transfer'].includes(name)), 'resolve'],
-    settings: [...raft.settings, { name: 'w', kind: 'count', fallback: '2', live: true, help: 'acknowledgements a write waits for' }],
-    refuse: ({ w = '2' }, nodes) => (Number(w) > nodes ? `w=${w} is more than the ${nodes} nodes there are` : null),
+    settings: [...raft.settings, { name: 'w', kind: 'count', defaultValue: '2', live: true, help: 'acknowledgements a write waits for' }],
+    validateSettings: ({ w = '2' }, nodes) => (Number(w) > nodes ? `w=${w} is more than the ${nodes} nodes there are` : null),
     createClient: (options) => new ToyClient(raft.createClient(options), script),
     dataOptions: [
       { name: 'w', kind: 'count', help: 'acknowledgements', operations: ['put'] },
       { name: 'blind', kind: 'flag', help: 'without context', operations: ['put'] },
       { name: 'context', kind: 'text', help: 'what was read', operations: ['put'] },
     ],
-    commands: [
+    viewCommands: [
       {
         name: 'ring',
         usage: ['ring [S]'],
@@ -115,7 +115,7 @@ export function toyMode(script: Script): Mode {
         name: 'converged',
         help: 'all homes agree',
         withinMs: () => 2_000,
-        look: async () => {
+        evaluate: async () => {
           const holds = script.converged[0] ?? true
           if (script.converged.length > 1) script.converged.shift()
           return { holds, why: holds ? 'all copies agree' : 'n2 lacks cart' }
@@ -124,6 +124,6 @@ export function toyMode(script: Script): Mode {
     ],
     homes: (port, key) => ({ homes: homesOf(port), fallbacks: key === 'cart' ? ['n3'] : [] }),
     summarize: (nodes) => ({ ...raft.summarize(nodes), facts: [{ name: 'hints', value: '0' }] }),
-    checks: [],
+    finalChecks: [],
   }
 }

@@ -31,13 +31,13 @@ function renamed(from: string, name: string): SubjectSpec {
   return { ...found, name }
 }
 
-const { logsMembers: _, dataCommands: __, dataOptions: ___, ...like } = raft
+const { membershipInLog: _, dataCommands: __, dataOptions: ___, ...like } = raft
 
 /** Keeps Raft's name, since the node processes look theirs up in the registry. */
 export const primaryMode: Mode = {
   ...like,
   createClient: (options) => new PrimaryClient(raft.createClient(options)),
-  led: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-leader' },
+  leaderLabels: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-leader' },
   operations: ['get', 'put', 'del', 'promote'],
   clusterCommands: [
     {
@@ -45,9 +45,9 @@ export const primaryMode: Mode = {
       usage: ['promote S'],
       help: 'this node becomes the primary',
       examples: ['promote n2'],
-      done: (node) => `${node} is the primary`,
+      formatSuccess: (node) => `${node} is the primary`,
     },
   ],
   subjects: [renamed('leader', 'primary'), renamed('term', 'epoch')],
-  checks: ['nothing-lost', 'linearizable'],
+  finalChecks: ['nothing-lost', 'linearizable'],
 }

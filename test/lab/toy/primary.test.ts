@@ -1,7 +1,7 @@
 /** A mode with its own words for who decides, and a command of its own on the cluster: on real processes. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { Lab } from '../../../src/lab/lab.ts'
-import { optionsFrom } from '../../../src/lab/options-from.ts'
+import { optionsFromSettings } from '../../../src/lab/options-from.ts'
 import { freshFolder, must, say } from '../real-lab.ts'
 import { primaryMode } from './primary-mode.ts'
 
@@ -13,7 +13,7 @@ beforeAll(async () => {
     { name: 'seed', value: '7' },
     { name: 'preset', value: 'fast' },
   ]
-  lab = await Lab.open({ ...optionsFrom(primaryMode, given), baseDir: freshFolder(), patience: 1 })
+  lab = await Lab.open({ ...optionsFromSettings(primaryMode, given), baseDir: freshFolder(), patience: 1 })
   await must(lab, 'expect healthy within 20s', 'put city Oslo timeout=10s')
 })
 afterAll(() => lab?.close())

@@ -1,22 +1,22 @@
 /** A member of a council speaks as the decider only after a majority has confirmed that it leads, in each of its terms. */
 import { expect, test } from 'vitest'
 import type { EndpointId, Input } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { MS } from '../../../src/machine/time.ts'
-import type { MakeDecider } from '../../../src/modes/council/decider.ts'
-import { OnRaft } from '../../../src/modes/council/on-raft.ts'
+import type { ControllerLogicFactory } from '../../../src/modes/council/decider.ts'
+import { ReplicatedController } from '../../../src/modes/council/on-raft.ts'
 
 const IDS: readonly EndpointId[] = ['v0', 'v1', 'v2']
 
 /** Answers every question as the decider. */
-const echo: MakeDecider = (keeper) => ({
-  at: () => undefined,
-  begin: () => undefined,
-  receive: (from) => keeper.tell(from, { type: 'answer' }, true),
+const echo: ControllerLogicFactory = (keeper) => ({
+  setTime: () => undefined,
+  activate: () => undefined,
+  receive: (from) => keeper.sendWhenDurable(from, { type: 'answer' }, true),
   decide: () => undefined,
   deadlineUs: Number.POSITIVE_INFINITY,
   status: 'decides',
-  standby: () => null,
+  standbyStatus: () => null,
   set: () => undefined,
 })
 
@@ -26,7 +26,7 @@ class Council {
   answers = 0
   readonly #members = IDS.map((id) => {
     const inbox: Input[] = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 }]
-    return { id, inbox, records: 0, machine: new OnRaft({ id, helpers: IDS, random: seeded(id) }, echo) }
+    return { id, inbox, records: 0, machine: new ReplicatedController({ id, helpers: IDS, random: seededRandom(id) }, echo) }
   })
   #nowUs = 0
 

@@ -2,10 +2,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { EndpointId, Input, Machine, Message, Output } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import { Alone } from '../../../src/modes/council/alone.ts'
-import type { Decider, Keeper } from '../../../src/modes/council/decider.ts'
-import { OnRaft } from '../../../src/modes/council/on-raft.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import { SingleController } from '../../../src/modes/council/alone.ts'
+import type { ControllerHost, ControllerLogic } from '../../../src/modes/council/decider.ts'
+import { ReplicatedController } from '../../../src/modes/council/on-raft.ts'
 
 interface Announcement extends Message {
   readonly count: number
@@ -41,21 +41,21 @@ class Council {
     for (const id of this.#ids) this.powerCycle(id)
   }
 
-  #counter(keeper: Keeper): Decider {
+  #counter(keeper: ControllerHost): ControllerLogic {
     let [count, begunAs] = [0, 0]
     const ignore = (): void => undefined
     return {
-      ...{ at: ignore, decide: ignore, set: ignore, standby: ignore, status: null, deadlineUs: Number.POSITIVE_INFINITY },
-      begin: (kept) => {
+      ...{ setTime: ignore, decide: ignore, set: ignore, standbyStatus: ignore, status: null, deadlineUs: Number.POSITIVE_INFINITY },
+      activate: (kept) => {
         count = Number(kept ?? 0)
         begunAs = ++this.#begun
         if (count < this.announced) throw new Error(`${this.announced} was announced, and a decider begins with ${count}`)
       },
       receive: (from, raw) => {
         const isAsk = (raw as Message).type === 'ask'
-        if (!isAsk) keeper.keep(String(++count))
+        if (!isAsk) keeper.persist(String(++count))
         const message: Announcement = { type: 'count', count, wasNewest: isAsk ? begunAs === this.#begun : null }
-        keeper.tell(from, message, isAsk)
+        keeper.sendWhenDurable(from, message, isAsk)
       },
     }
   }
@@ -64,9 +64,9 @@ class Council {
     const old = this.members.get(id)
     const records = old?.records.slice(old.dropped, old.synced) ?? []
     const incarnation = (old?.incarnation ?? 0) + 1
-    const make = (keeper: Keeper): Decider => this.#counter(keeper)
-    const options = { id, helpers: this.#ids, random: seeded(`${id}/${incarnation}`) }
-    const machine = this.#ids.length === 1 ? new Alone(make, this.#isHasty) : new OnRaft(options, make)
+    const make = (keeper: ControllerHost): ControllerLogic => this.#counter(keeper)
+    const options = { id, helpers: this.#ids, random: seededRandom(`${id}/${incarnation}`) }
+    const machine = this.#ids.length === 1 ? new SingleController(make, this.#isHasty) : new ReplicatedController(options, make)
     const inbox: Input[] = [{ kind: 'start', log: [...records], bulk: [], lostDisk: false, incarnation }]
     this.members.set(id, {
       machine,

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import { nodeIds } from '../../../src/machine/ids.ts'
 import {
-  type Arrival,
-  type Arrivals,
-  arrivalsAfter,
-  countsUpTo,
-  keptBy,
-  missing,
-  readArrivals,
-  showArrivals,
+  encodeIncompletePartitions,
+  heldOnlyBy,
+  type IncompletePartition,
+  type IncompletePartitions,
+  incompleteAfterRingChange,
+  maxReadQuorumOf,
+  parseIncompletePartitions,
+  unmergedSources,
 } from '../../../src/modes/dynamo/arrivals.ts'
-import { buildRing, type WholeRing } from '../../../src/modes/dynamo/ring/build.ts'
-import { readOptions } from '../../../src/modes/dynamo/settings.ts'
+import { buildRing, type PartitionedRing } from '../../../src/modes/dynamo/ring/build.ts'
+import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
 
 /** All choices of so many of them. */
 function choices<T>(from: readonly T[], count: number): readonly (readonly T[])[] {
@@ -19,8 +19,8 @@ function choices<T>(from: readonly T[], count: number): readonly (readonly T[])[
   return from.flatMap((one, i) => choices(from.slice(i + 1), count - 1).map((rest) => [one, ...rest]))
 }
 
-function merged(sources: readonly string[], counted: readonly (readonly [string, number])[]): Arrival {
-  return { sources, merged: new Map(counted), inPlace: sources }
+function merged(sources: readonly string[], counted: readonly (readonly [string, number])[]): IncompletePartition {
+  return { sources, merged: new Map(counted), substitutes: sources }
 }
 
 describe('a home that lost its disk counts towards a read of R', () => {
@@ -42,7 +42,7 @@ describe('a home that lost its disk counts towards a read of R', () => {
             others,
             some.map((node) => [node, n]),
           )
-          const counts = missing(arrival).length === 0 || countsUpTo(arrival) >= r
+          const counts = unmergedSources(arrival).length === 0 || maxReadQuorumOf(arrival) >= r
           if (counts) expect(meetsAll(some), `${some}`).toBe(true)
           if (writes.length > 0 && r > 0 && count < Math.min(r, others.length)) expect(counts, `${some}`).toBe(false)
         }
@@ -53,7 +53,7 @@ describe('a home that lost its disk counts towards a read of R', () => {
   it('one that did not count itself when it was merged is none of them', () => {
     const others = ['n2', 'n3', 'n4', 'n5']
     expect(
-      countsUpTo(
+      maxReadQuorumOf(
         merged(others, [
           ['n2', 5],
           ['n3', 5],
@@ -62,7 +62,7 @@ describe('a home that lost its disk counts towards a read of R', () => {
       ),
     ).toBe(2)
     expect(
-      countsUpTo(
+      maxReadQuorumOf(
         merged(others, [
           ['n2', 5],
           ['n3', 5],
@@ -71,34 +71,36 @@ describe('a home that lost its disk counts towards a read of R', () => {
       ),
     ).toBe(3)
     expect(
-      countsUpTo(
+      maxReadQuorumOf(
         merged(others, [
           ['n2', 1],
           ['n3', 1],
         ]),
       ),
     ).toBe(1)
-    expect(countsUpTo(merged(others, []))).toBe(0)
+    expect(maxReadQuorumOf(merged(others, []))).toBe(0)
   })
 })
 
 describe('who may answer a read in the place of a new home', () => {
-  const ring = (members: number, gone: readonly string[] = []): WholeRing => {
+  const ring = (members: number, gone: readonly string[] = []): PartitionedRing => {
     const founders = nodeIds(members).map((node) => ({ kind: 'join', node, at: 0, by: node }) as const)
     const left = gone.map((node) => ({ kind: 'leave', node, at: 1, by: node }) as const)
-    return buildRing([...founders, ...left], readOptions({}), { distinct: true })
+    return buildRing([...founders, ...left], parseDynamoOptions({}), { distinct: true })
   }
 
   it('those that were homes until now; not those that had handed it over before, to whom nobody wrote since', () => {
     const [first, second, third] = [ring(5), ring(5, ['n5']), ring(7)]
     const all = Array.from({ length: third.partitions }, (_, partition) => partition)
-    const coming = all.filter((partition) => third.homes(partition).includes('n5') && !second.homes(partition).includes('n5'))
-    const handedOver: Arrivals = new Map(coming.map((partition) => [first.nameOf(partition), keptBy(first.homes(partition))]))
-    const found = arrivalsAfter('n5', second, third, handedOver)
+    const coming = all.filter((partition) => third.replicasOf(partition).includes('n5') && !second.replicasOf(partition).includes('n5'))
+    const handedOver: IncompletePartitions = new Map(
+      coming.map((partition) => [first.nameOf(partition), heldOnlyBy(first.replicasOf(partition))]),
+    )
+    const found = incompleteAfterRingChange('n5', second, third, handedOver)
     expect(coming.length).toBeGreaterThan(0)
     for (const partition of coming) {
       const arrival = found.get(third.nameOf(partition))
-      expect(new Set(arrival?.inPlace)).toEqual(new Set(second.homes(partition)))
+      expect(new Set(arrival?.substitutes)).toEqual(new Set(second.replicasOf(partition)))
     }
   })
 })
@@ -106,9 +108,9 @@ describe('who may answer a read in the place of a new home', () => {
 describe('what is on the disk', () => {
   it('comes back as it was written; what older nodes wrote names the sources alone', () => {
     const arriving = new Map([['p3', merged(['n2', 'n3'], [['n3', 2]])]])
-    expect(readArrivals(JSON.parse(JSON.stringify(showArrivals(arriving))))).toEqual(arriving)
-    expect(readArrivals([['p3', ['n2', 'n3']]])).toEqual(new Map([['p3', merged(['n2', 'n3'], [])]]))
+    expect(parseIncompletePartitions(JSON.parse(JSON.stringify(encodeIncompletePartitions(arriving))))).toEqual(arriving)
+    expect(parseIncompletePartitions([['p3', ['n2', 'n3']]])).toEqual(new Map([['p3', merged(['n2', 'n3'], [])]]))
     for (const bad of [null, [['p3']], [['p3', 'n2']], [['p3', ['n2'], 5]], [[3, ['n2']]], [['p3', ['n2'], [['n2', -1]]]]])
-      expect(readArrivals(bad), JSON.stringify(bad)).toBeUndefined()
+      expect(parseIncompletePartitions(bad), JSON.stringify(bad)).toBeUndefined()
   })
 })

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { buildRing } from '../../../src/modes/dynamo/ring/build.ts'
-import { readHistory } from '../../../src/modes/dynamo/ring/history.ts'
+import { parseMembershipHistory } from '../../../src/modes/dynamo/ring/history.ts'
 import type { Ring } from '../../../src/modes/dynamo/ring/ring.ts'
-import { readOptions } from '../../../src/modes/dynamo/settings.ts'
+import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
 import { contextOf, DynamoCluster, values } from './harness.ts'
 
 const KEYS = Array.from({ length: 120 }, (_, i) => `k${i}`)
@@ -126,8 +126,8 @@ describe('who kept a partition before, and has lost its disk since', () => {
   it('does not count in place of a newcomer that waits for it', () => {
     const cluster = joining()
     const before = cluster.ring(cluster.ids.slice(0, 5))
-    const now = buildRing(readHistory(cluster.status('n1').history), readOptions({}), { distinct: true })
-    const homes = (ring: Ring, key: string): readonly string[] => ring.homes(ring.partitionOf(key))
+    const now = buildRing(parseMembershipHistory(cluster.status('n1').history), parseDynamoOptions({}), { distinct: true })
+    const homes = (ring: Ring, key: string): readonly string[] => ring.replicasOf(ring.partitionOf(key))
     const moved = KEYS.filter(
       (key) => homes(before, key).includes('n2') && !homes(now, key).includes('n2') && homes(now, key).includes('n6'),
     )

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { EndpointId, Message } from '../../../src/machine/contract.ts'
-import { digestOf } from '../../../src/modes/dynamo/ring/history.ts'
-import type { Change } from '../../../src/modes/dynamo/ring/ring.ts'
+import { historyDigestOf } from '../../../src/modes/dynamo/ring/history.ts'
+import type { RingChange } from '../../../src/modes/dynamo/ring/ring.ts'
 import { DynamoCluster } from './harness.ts'
 import { HISTORY, NODES, type Script, Scripted } from './scripted.ts'
 
@@ -68,12 +68,12 @@ describe('the load balancer', () => {
     cluster.ids.push('n6')
     expect(cluster.request('n6', { type: 'join', seed: 'n1' })?.type).toBe('changed')
     for (const node of ['n3', 'n4', 'n5']) expect(cluster.request('n1', { type: 'leave', node }, { forMs: 30_000 })?.type).toBe('changed')
-    const told = cluster.request('n1', { type: 'map' }) as unknown as { readonly type: string; readonly history: readonly Change[] }
+    const told = cluster.request('n1', { type: 'map' }) as unknown as { readonly type: string; readonly history: readonly RingChange[] }
     let asked = 0
     const front = new Front((node, { type }) => {
       if (node === 'c1') return null
       if (type === 'map') return ++asked > lost ? { ...told } : null
-      return { type: 'done', node, map: digestOf(told.history) }
+      return { type: 'done', node, map: historyDigestOf(told.history) }
     })
     for (let i = 0; i < first; i++) {
       front.request(`first${i}`)
@@ -85,10 +85,10 @@ describe('the load balancer', () => {
   })
 
   test('two nodes with two maps: the answer of the one that knows less may come last, and changes nothing', () => {
-    const changed: readonly Change[] = [...HISTORY, { kind: 'leave', node: 'n5', at: 1, by: 'n5' }]
+    const changed: readonly RingChange[] = [...HISTORY, { kind: 'leave', node: 'n5', at: 1, by: 'n5' }]
     const front = new Front(() => null)
     for (const [i, history] of [HISTORY, changed].entries()) {
-      front.script = (node, { type }) => (node === 'c1' || type === 'map' ? null : { type: 'done', node, map: digestOf(history) })
+      front.script = (node, { type }) => (node === 'c1' || type === 'map' ? null : { type: 'done', node, map: historyDigestOf(history) })
       front.request(`q${i}`)
       front.run(10_000)
     }

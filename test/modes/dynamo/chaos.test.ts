@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { EndpointId } from '../../../src/machine/contract.ts'
-import { type Random, seeded } from '../../../src/machine/random.ts'
-import type { ClientAnswer, Found } from '../../../src/modes/dynamo/client-protocol.ts'
-import type { Causality } from '../../../src/modes/dynamo/versions.ts'
+import { type Random, seededRandom } from '../../../src/machine/random.ts'
+import type { DynamoReply, ReadVersion } from '../../../src/modes/dynamo/client-protocol.ts'
+import type { CausalContext } from '../../../src/modes/dynamo/versions.ts'
 import { DynamoCluster, type Setup } from './harness.ts'
 
 interface Made {
@@ -14,7 +14,7 @@ interface Made {
 
 /** What a client read last of a key, and the answers it waits for. */
 interface Session {
-  readonly held: Map<string, { readonly context: Causality; readonly ops: readonly string[] }>
+  readonly held: Map<string, { readonly context: CausalContext; readonly ops: readonly string[] }>
   waiting: { readonly id: string; readonly op: string | null; readonly key: string; readonly sinceUs: number } | null
 }
 
@@ -29,7 +29,7 @@ class Chaos {
   #acknowledged = 0
 
   constructor(seed: string, setup: Setup = {}) {
-    this.#random = seeded(`chaos/${seed}`)
+    this.#random = seededRandom(`chaos/${seed}`)
     const settings = { 'detector-timeout': '200ms', grace: '10m', ...setup.settings }
     this.cluster = new DynamoCluster({ ...setup, seed, settings, syncMs: 3, loss: 0.02, duplicate: 0.02 })
   }
@@ -147,13 +147,13 @@ class Chaos {
   #hear(_client: EndpointId, session: Session): void {
     const { waiting } = session
     if (waiting === null) return
-    const answer: ClientAnswer | null = this.cluster.answerTo(waiting.id)
+    const answer: DynamoReply | null = this.cluster.answerTo(waiting.id)
     if (answer === null && this.cluster.nowUs - waiting.sinceUs < 3_000_000) return
     session.waiting = null
     if (answer?.type !== 'done') return
     const { op, key } = waiting
     if (op === null) {
-      session.held.set(key, { context: answer.context, ops: (answer.versions ?? []).map((found: Found) => found.op) })
+      session.held.set(key, { context: answer.context, ops: (answer.versions ?? []).map((found: ReadVersion) => found.op) })
       return
     }
     this.#acknowledged++

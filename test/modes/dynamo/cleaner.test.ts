@@ -1,12 +1,12 @@
 /** A disk is cleaned: it holds what is needed and little more, and a later life knows all that the one before knew. */
 import { describe, expect, it } from 'vitest'
-import type { LogAnswer } from '../../../src/modes/dynamo/inspect.ts'
+import type { DynamoLogPage } from '../../../src/modes/dynamo/inspect.ts'
 import { DynamoCluster } from './harness.ts'
 
 const OFTEN = { 'clean-at': '4kb' }
 
 function records(cluster: DynamoCluster, id: string): number {
-  return (cluster.inspect(id, { what: 'log' }) as LogAnswer).log.last
+  return (cluster.inspect(id, { what: 'log' }) as DynamoLogPage).log.last
 }
 
 /** Writes it over what is there. */

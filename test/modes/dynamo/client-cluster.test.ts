@@ -1,10 +1,10 @@
 /** The shipped client and balancer against the shipped nodes. */
 import { describe, expect, test } from 'vitest'
 import type { EndpointId, Input, Machine, Message, Operation, OperationResult } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import { Balancer } from '../../../src/modes/dynamo/balancer.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import { DynamoLoadBalancer } from '../../../src/modes/dynamo/balancer.ts'
 import { DynamoClient } from '../../../src/modes/dynamo/client.ts'
-import { BALANCER } from '../../../src/modes/dynamo/client-route.ts'
+import { LOAD_BALANCER_ID } from '../../../src/modes/dynamo/client-route.ts'
 import { DynamoCluster, type Setup } from './harness.ts'
 
 type Fields = Message & Readonly<Record<string, unknown>>
@@ -22,8 +22,8 @@ class World {
     this.cluster = new DynamoCluster(setup)
     this.#settings = setup.settings ?? {}
     if (this.#settings.coordination === 'server') {
-      const options = { id: BALANCER, nodes: this.cluster.ids, settings: this.#settings, random: seeded('b0') }
-      this.#add(BALANCER, new Balancer(options))
+      const options = { id: LOAD_BALANCER_ID, nodes: this.cluster.ids, settings: this.#settings, random: seededRandom('b0') }
+      this.#add(LOAD_BALANCER_ID, new DynamoLoadBalancer(options))
     }
   }
 
@@ -33,7 +33,7 @@ class World {
 
   invoke(client: EndpointId, f: string, key: string, value: string | null = null, more: Partial<Operation> = {}): string {
     if (!this.#machines.has(client)) {
-      this.#add(client, new DynamoClient({ id: client, nodes: this.cluster.ids, settings: this.#settings, random: seeded(client) }))
+      this.#add(client, new DynamoClient({ id: client, nodes: this.cluster.ids, settings: this.#settings, random: seededRandom(client) }))
     }
     const id = this.#nextId++
     const operation = { id, f, key, value, timeoutUs: 3_000_000, ...more }

@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest'
-import type { ClientAnswer } from '../../../src/modes/dynamo/client-protocol.ts'
-import type { Causality } from '../../../src/modes/dynamo/versions.ts'
+import type { DynamoReply } from '../../../src/modes/dynamo/client-protocol.ts'
+import type { CausalContext } from '../../../src/modes/dynamo/versions.ts'
 import { type Asked, type Fields, founders, HISTORY, homesOf, NODES, RING, ringOf, type Script, Scripted } from './scripted.ts'
 
-const MAP: ClientAnswer = { type: 'map', history: HISTORY }
+const MAP: DynamoReply = { type: 'map', history: HISTORY }
 const TALLY = { got: 2, of: 3, standIns: [] } as const
 
-function events(...names: readonly string[]): Causality {
+function events(...names: readonly string[]): CausalContext {
   return { clock: Object.fromEntries(names.map((name) => name.split(':')).map(([actor = '', n]) => [actor, Number(n)])), dots: [] }
 }
 
-function stored(context: Causality, node = 'n1'): ClientAnswer {
+function stored(context: CausalContext, node = 'n1'): DynamoReply {
   return { type: 'done', ...TALLY, node, context, versions: null }
 }
 
-function found(versions: readonly (readonly [op: string, value: string | null])[], context: Causality, node = 'n1'): ClientAnswer {
+function found(versions: readonly (readonly [op: string, value: string | null])[], context: CausalContext, node = 'n1'): DynamoReply {
   return { type: 'done', ...TALLY, node, context, versions: versions.map(([op, value]) => ({ op, value })) }
 }
 
@@ -77,11 +77,12 @@ describe('whom a client asks', () => {
     const [old, ring] = [ringOf(before), ringOf(now)]
     let history = before
     const client = new Scripted((node, request) =>
-      request.type === 'map' ? { type: 'map', history: history } : { ...found([], events(), node), map: ringOf(history).digest },
+      request.type === 'map' ? { type: 'map', history } : { ...found([], events(), node), map: ringOf(history).digest },
     )
-    const moved = Array.from({ length: 200 }, (_, i) => `key ${i}`).find((key) => ring.preference(ring.partitionOf(key))[0] === 'n5') ?? ''
+    const moved =
+      Array.from({ length: 200 }, (_, i) => `key ${i}`).find((key) => ring.preferenceListOf(ring.partitionOf(key))[0] === 'n5') ?? ''
     client.call('get', moved)
-    expect(client.requests.at(-1)).toMatchObject({ to: old.preference(old.partitionOf(moved))[0], map: old.digest })
+    expect(client.requests.at(-1)).toMatchObject({ to: old.preferenceListOf(old.partitionOf(moved))[0], map: old.digest })
     expect(client.maps).toHaveLength(1)
     history = now
     client.call('get', moved)
@@ -222,7 +223,7 @@ describe('retries', () => {
 })
 
 describe('quorums', () => {
-  const unmet = (maybe: boolean): ClientAnswer => ({
+  const unmet = (maybe: boolean): DynamoReply => ({
     type: 'unmet',
     node: 'n1',
     got: 1,
@@ -261,7 +262,7 @@ describe('quorums', () => {
   })
 
   test('who stood in for whom is said beside the answer', () => {
-    const client = new Scripted(nodes(() => ({ ...stored(events('n1:1')), standIns: [['n4', 'n2']] }) as ClientAnswer))
+    const client = new Scripted(nodes(() => ({ ...stored(events('n1:1')), standIns: [['n4', 'n2']] }) as DynamoReply))
     expect(client.call('put', 'cart', 'milk').note).toBe('2 of 3, n4 for n2')
   })
 })

@@ -1,24 +1,24 @@
 /** The commands that look: over a cluster of real nodes where it matters, over one that says what we like elsewhere. */
 import { describe, expect, it } from 'vitest'
-import { homesOf } from '../../../src/modes/dynamo/cluster-view.ts'
-import { commands } from '../../../src/modes/dynamo/commands.ts'
-import { liveChecks } from '../../../src/modes/dynamo/live-checks.ts'
-import { keySubjects } from '../../../src/modes/dynamo/view.ts'
-import type { ClusterPort, ModeAnswer } from '../../../src/modes/mode.ts'
+import { placementOf } from '../../../src/modes/dynamo/cluster-view.ts'
+import { dynamoCommands } from '../../../src/modes/dynamo/commands.ts'
+import { dynamoLiveChecks } from '../../../src/modes/dynamo/live-checks.ts'
+import { dynamoKeySubjects } from '../../../src/modes/dynamo/view.ts'
+import type { ClusterInspector, ViewCommandResult } from '../../../src/modes/mode.ts'
 import { copyOf, FakeCluster } from './fake-cluster.ts'
 import { DynamoCluster } from './harness.ts'
 import { portOf } from './port.ts'
 
 type Args = Readonly<Record<string, string | number | readonly string[]>>
 
-function ask(port: ClusterPort, name: string, args: Args = {}): Promise<ModeAnswer> {
-  const spec = commands.find((command) => command.name === name)
+function ask(port: ClusterInspector, name: string, args: Args = {}): Promise<ViewCommandResult> {
+  const spec = dynamoCommands.find((command) => command.name === name)
   if (spec === undefined) throw new Error(`no ${name}`)
   return spec.run(port, args)
 }
 
 /** The lines of an answer, each of which fits on a screen. */
-async function lines(port: ClusterPort, name: string, args: Args = {}): Promise<readonly string[]> {
+async function lines(port: ClusterInspector, name: string, args: Args = {}): Promise<readonly string[]> {
   const answer = await ask(port, name, args)
   if (!answer.ok) throw new Error(answer.why)
   for (const line of answer.lines) expect(line.length, line).toBeLessThanOrEqual(80)
@@ -88,7 +88,7 @@ describe('ring K, on real nodes', () => {
     const cluster = new DynamoCluster()
     const port = portOf(cluster)
     const key = cluster.keyFor(['n1', 'n2', 'n3'])
-    const after = cluster.ring().preference(cluster.ring().partitionOf(key)).slice(3)
+    const after = cluster.ring().preferenceListOf(cluster.ring().partitionOf(key)).slice(3)
     cluster.put('n1', key, 'eggs')
     cluster.run(500)
     cluster.kill('n2')
@@ -103,11 +103,11 @@ describe('ring K, on real nodes', () => {
     expect(shown).toContainEqual(expect.stringMatching(/^n2 +home 2 +dead$/))
     expect(shown).toContainEqual(expect.stringMatching(new RegExp(`^${after[0]} +for n2 +no copy$`)))
     expect(shown).toContainEqual(expect.stringMatching(/^ +its hint .*(eggs|milk|tea)$/))
-    expect(homesOf(port, key)).toEqual({ homes: ['n1', 'n2', 'n3'], fallbacks: [after[0]] })
+    expect(placementOf(port, key)).toEqual({ homes: ['n1', 'n2', 'n3'], fallbacks: [after[0]] })
     expect(await lines(port, 'hints')).toContainEqual(
       expect.stringMatching(new RegExp(`^${after[0]} +n2 +1 +${after[0]} thinks n2 is down$`)),
     )
-    const subject = (name: string) => keySubjects.find((one) => one.name === name)?.read(port, key)
+    const subject = (name: string) => dynamoKeySubjects.find((one) => one.name === name)?.read(port, key)
     expect(await subject('siblings')).toBe(3)
     expect(await subject('copies')).toBe(2)
   })
@@ -126,7 +126,7 @@ describe('keyfor', () => {
     const { ring } = cluster.node('n1')
     for (const wanted of [['n4'], ['n3', 'n1'], ['n1', 'n2', 'n3'], ['n5', 'n4', 'n3', 'n2', 'n1']]) {
       const [key = ''] = await lines(cluster, 'keyfor', { S: wanted })
-      const found = ring.preference(ring.partitionOf(key)).slice(0, wanted.length)
+      const found = ring.preferenceListOf(ring.partitionOf(key)).slice(0, wanted.length)
       expect([...found].sort()).toEqual([...wanted].sort())
       if (wanted.length < 4) expect(found).toEqual(wanted)
     }
@@ -135,8 +135,8 @@ describe('keyfor', () => {
   it('says so when no key has them in this order, and refuses what cannot be', async () => {
     const cluster = new FakeCluster(5, { partitions: '5' })
     const { ring } = cluster.node('n1')
-    const homes = ring.homes(0)
-    const orders = [0, 1, 2, 3, 4].map((p) => ring.homes(p).join())
+    const homes = ring.replicasOf(0)
+    const orders = [0, 1, 2, 3, 4].map((p) => ring.replicasOf(p).join())
     const turned = [...homes].reverse()
     expect(orders).not.toContain(turned.join())
     const shown = await lines(cluster, 'keyfor', { S: turned })
@@ -153,7 +153,7 @@ describe('keyfor', () => {
       ['n2', 'n4'],
       ['n2', 'n5'],
       ['n3', 'n4'],
-    ].find((pair) => ![0, 1, 2, 3, 4].some((p) => [...ring.preference(p).slice(0, 2)].sort().join() === pair.join()))
+    ].find((pair) => ![0, 1, 2, 3, 4].some((p) => [...ring.preferenceListOf(p).slice(0, 2)].sort().join() === pair.join()))
     expect((await refused(never ?? [])).why).toMatch(/^no partition of 5 has n\d n\d first in its list$/)
   })
 })
@@ -198,7 +198,7 @@ describe('repairs', () => {
     const cluster = new DynamoCluster({ settings: quiet })
     const port = portOf(cluster)
     const key = cluster.keyFor(['n1', 'n2', 'n3'])
-    const healed = () => keySubjects.find((one) => one.name === 'healed')?.read(port, key)
+    const healed = () => dynamoKeySubjects.find((one) => one.name === 'healed')?.read(port, key)
     expect(await lines(port, 'repairs')).toEqual(['nothing had to be mended since the nodes started'])
     cluster.put('n1', key, 'one')
     cluster.run(500)
@@ -247,7 +247,7 @@ describe('repairs', () => {
       cluster.eventually(`${node} is healed`, () => cluster.status(node).repairs[cause] !== undefined)
       cluster.set('read-repair', 'off')
     }
-    expect(await keySubjects.find((one) => one.name === 'healed')?.read(port, key)).toBe('read-repair,merkle')
+    expect(await dynamoKeySubjects.find((one) => one.name === 'healed')?.read(port, key)).toBe('read-repair,merkle')
     const shown = await lines(port, 'repairs', { K: key })
     expect(shown.slice(1, 3)).toEqual([expect.stringMatching(/^n3 .*compared trees/), expect.stringMatching(/^n2 .*stale/)])
   })
@@ -279,7 +279,7 @@ describe('strategies', () => {
 })
 
 describe('live checks on real nodes', () => {
-  const look = (name: string, cluster: DynamoCluster) => liveChecks.find((one) => one.name === name)?.look(portOf(cluster))
+  const look = (name: string, cluster: DynamoCluster) => dynamoLiveChecks.find((one) => one.name === name)?.evaluate(portOf(cluster))
 
   it('a healthy cluster converges and every key is in its place', async () => {
     const cluster = new DynamoCluster()

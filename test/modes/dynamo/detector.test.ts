@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { describe as describeEvent } from '../../../src/modes/dynamo/words.ts'
+import { describeDynamoEvent as describeEvent } from '../../../src/modes/dynamo/words.ts'
 import { DynamoCluster, values } from './harness.ts'
 
 const QUIET = { 'anti-entropy': 'off', gossip: '60s' }

@@ -1,23 +1,23 @@
 /** A cluster that is only what it says: nodes with maps, copies and hints, answering the lab's questions as real ones do. */
 import type { EndpointId, InspectQuery } from '../../../src/machine/contract.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { ringFrom } from '../../../src/modes/dynamo/cluster-view.ts'
-import type { Peek } from '../../../src/modes/dynamo/inspect.ts'
-import { inspectMode } from '../../../src/modes/dynamo/inspect-mode.ts'
-import { HashTree } from '../../../src/modes/dynamo/merkle-tree.ts'
-import type { WholeRing } from '../../../src/modes/dynamo/ring/build.ts'
-import { readHistory } from '../../../src/modes/dynamo/ring/history.ts'
-import { readOptions } from '../../../src/modes/dynamo/settings.ts'
-import type { DynamoStatus, HealedAnswer, RootsAnswer } from '../../../src/modes/dynamo/status.ts'
+import { cachedRingOf } from '../../../src/modes/dynamo/cluster-view.ts'
+import type { KeyPeek } from '../../../src/modes/dynamo/inspect.ts'
+import { inspectPartitions } from '../../../src/modes/dynamo/inspect-mode.ts'
+import { XorMerkleTree } from '../../../src/modes/dynamo/merkle-tree.ts'
+import type { PartitionedRing } from '../../../src/modes/dynamo/ring/build.ts'
+import { parseMembershipHistory } from '../../../src/modes/dynamo/ring/history.ts'
+import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
+import type { DynamoStatus, MerkleRootsPage, RepairsPage } from '../../../src/modes/dynamo/status.ts'
 import { createVersioning } from '../../../src/modes/dynamo/versions/versionings.ts'
-import type { Copy } from '../../../src/modes/dynamo/versions.ts'
-import type { ClusterPort, NodeView, Settings } from '../../../src/modes/mode.ts'
+import type { KeyCopy } from '../../../src/modes/dynamo/versions.ts'
+import type { ClusterInspector, NodeView, Settings } from '../../../src/modes/mode.ts'
 
-const versioning = createVersioning(readOptions({}), 'none')
+const versioning = createVersioning(parseDynamoOptions({}), 'none')
 
 /** A copy whose versions are these values, each written blind. */
-export function copyOf(...values: readonly (string | null)[]): Copy {
-  return values.reduce<Copy>(
+export function copyOf(...values: readonly (string | null)[]): KeyCopy {
+  return values.reduce<KeyCopy>(
     (copy, value, i) => versioning.write(copy, { context: null, value, op: `c1.${i}`, actor: 'n1', wallMs: i }).copy,
     versioning.empty,
   )
@@ -26,8 +26,8 @@ export function copyOf(...values: readonly (string | null)[]): Copy {
 export class FakeNode {
   readonly id: EndpointId
   readonly #settings: Settings
-  #made: { readonly history: string; readonly ring: WholeRing } | null = null
-  readonly copies = new Map<string, Copy>()
+  #made: { readonly history: string; readonly ring: PartitionedRing } | null = null
+  readonly copies = new Map<string, KeyCopy>()
   readonly hints: Record<EndpointId, number> = {}
   readonly hinted = new Map<string, string>()
   state: NodeView['state'] = 'live'
@@ -39,7 +39,7 @@ export class FakeNode {
   statusAgeMs = 10
   arriving: readonly number[] = []
   /** Its newest repairs, newest last. */
-  healed: HealedAnswer['healed'] = []
+  healed: RepairsPage['healed'] = []
   /** Says otherwise than the tree, if set. */
   rootOf: (() => string) | null = null
   /** How many questions it was asked, and the longest answer. */
@@ -52,9 +52,9 @@ export class FakeNode {
     this.#settings = settings
   }
 
-  get ring(): WholeRing {
+  get ring(): PartitionedRing {
     if (this.#made?.history !== this.history)
-      this.#made = { history: this.history, ring: ringFrom(readHistory(this.history), this.#settings) }
+      this.#made = { history: this.history, ring: cachedRingOf(parseMembershipHistory(this.history), this.#settings) }
     return this.#made.ring
   }
 
@@ -94,7 +94,7 @@ export class FakeNode {
   #lie(answer: unknown): unknown {
     const { rootOf } = this
     if (rootOf === null || typeof answer !== 'object' || answer === null || !('roots' in answer)) return answer
-    const { roots } = answer as RootsAnswer
+    const { roots } = answer as MerkleRootsPage
     return { ...answer, roots: roots.map((root) => ({ ...root, root: rootOf() })) }
   }
 
@@ -103,7 +103,7 @@ export class FakeNode {
     if (query.what !== 'mode') return this.status
     if (query.about === 'healed') return { healed: this.healed.filter(({ key }) => key === (query.args.key ?? key)) }
     const parts = this.#byPartition()
-    return inspectMode(
+    return inspectPartitions(
       {
         id: this.id,
         versioning,
@@ -114,14 +114,14 @@ export class FakeNode {
           partitions: () => [...parts.keys()],
           tree: (partition) => this.#tree(parts.get(partition) ?? []),
         },
-        transfers: { arriving: (partition) => (this.arriving.includes(partition) ? ['n1'] : null) },
+        transfers: { substitutesFor: (partition) => (this.arriving.includes(partition) ? ['n1'] : null) },
       },
       query.about,
       query.args,
     )
   }
 
-  #peek(key: string): Peek {
+  #peek(key: string): KeyPeek {
     const copy = this.copies.get(key)
     const values = copy?.versions.flatMap(({ value }) => (value === null ? [] : [value])) ?? []
     return {
@@ -157,14 +157,14 @@ export class FakeNode {
     return found
   }
 
-  #tree(keys: readonly string[]): HashTree {
-    const tree = new HashTree()
+  #tree(keys: readonly string[]): XorMerkleTree {
+    const tree = new XorMerkleTree()
     for (const key of keys) tree.set(key, versioning.digest(this.copies.get(key) ?? versioning.empty))
     return tree
   }
 }
 
-export class FakeCluster implements ClusterPort {
+export class FakeCluster implements ClusterInspector {
   readonly settings: Settings
   readonly all: readonly FakeNode[]
 
@@ -180,9 +180,9 @@ export class FakeCluster implements ClusterPort {
   }
 
   /** On exactly its homes. */
-  put(key: string, copy: Copy): readonly EndpointId[] {
+  put(key: string, copy: KeyCopy): readonly EndpointId[] {
     const { ring } = this.node('n1')
-    const homes = ring.homes(ring.partitionOf(key))
+    const homes = ring.replicasOf(ring.partitionOf(key))
     for (const home of homes) this.node(home).copies.set(key, copy)
     return homes
   }

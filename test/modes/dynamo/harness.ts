@@ -17,17 +17,17 @@ import type {
 } from '../../../src/machine/contract.ts'
 import { EventHeap } from '../../../src/machine/heap.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { type Random, seeded } from '../../../src/machine/random.ts'
-import type { ClientAnswer, Wanted } from '../../../src/modes/dynamo/client-protocol.ts'
-import type { Peek } from '../../../src/modes/dynamo/inspect.ts'
+import { type Random, seededRandom } from '../../../src/machine/random.ts'
+import type { DynamoReply, QuorumOverrides } from '../../../src/modes/dynamo/client-protocol.ts'
+import type { KeyPeek } from '../../../src/modes/dynamo/inspect.ts'
 import { DynamoNode } from '../../../src/modes/dynamo/node.ts'
-import type { Parts } from '../../../src/modes/dynamo/parts.ts'
+import type { ComponentFactories } from '../../../src/modes/dynamo/parts.ts'
 import { buildRing } from '../../../src/modes/dynamo/ring/build.ts'
-import { readHistory } from '../../../src/modes/dynamo/ring/history.ts'
+import { parseMembershipHistory } from '../../../src/modes/dynamo/ring/history.ts'
 import type { Ring } from '../../../src/modes/dynamo/ring/ring.ts'
-import { readOptions } from '../../../src/modes/dynamo/settings.ts'
+import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
 import type { DynamoStatus } from '../../../src/modes/dynamo/status.ts'
-import type { Causality } from '../../../src/modes/dynamo/versions.ts'
+import type { CausalContext } from '../../../src/modes/dynamo/versions.ts'
 
 const MS = 1_000
 const STREAMS: readonly Stream[] = ['log', 'bulk']
@@ -49,7 +49,7 @@ export interface Setup {
   /** Of all datagrams between nodes. */
   readonly loss?: number
   readonly duplicate?: number
-  readonly parts?: Parts
+  readonly parts?: ComponentFactories
 }
 
 interface Disk {
@@ -72,10 +72,10 @@ interface Seat {
   inbox: Input[]
 }
 
-export type PutOptions = Wanted & { readonly context?: Causality | null; readonly op?: string; readonly from?: EndpointId }
+export type PutOptions = QuorumOverrides & { readonly context?: CausalContext | null; readonly op?: string; readonly from?: EndpointId }
 
 /** An answer with the microseconds it took; null: none came. */
-export type Answered = (ClientAnswer & { readonly tookUs: number }) | null
+export type Answered = (DynamoReply & { readonly tookUs: number }) | null
 
 export class DynamoCluster {
   readonly ids: EndpointId[]
@@ -93,14 +93,14 @@ export class DynamoCluster {
   readonly #seats = new Map<EndpointId, Seat>()
   readonly #cuts = new Set<string>()
   readonly #heap = new EventHeap()
-  readonly #answers = new Map<string, { readonly atUs: number; readonly answer: ClientAnswer }>()
+  readonly #answers = new Map<string, { readonly atUs: number; readonly answer: DynamoReply }>()
   #lossy = true
   #asked = 0
   #serial = 0
 
   constructor(setup: Setup = {}) {
     this.#setup = setup
-    this.#random = seeded(`dynamo-net/${setup.seed ?? 1}`)
+    this.#random = seededRandom(`dynamo-net/${setup.seed ?? 1}`)
     this.ids = nodeIds(setup.nodes ?? 5)
     for (const id of this.ids) this.#seats.set(id, emptySeat())
     for (const id of this.ids) this.boot(id)
@@ -190,7 +190,7 @@ export class DynamoCluster {
     this.halted.delete(id)
     seat.life++
     const { settings = {}, bug = 'none', seed = '1', parts } = this.#setup
-    seat.machine = new DynamoNode({ id, members, settings, bug, random: seeded(`${seed}/${id}/${seat.life}`) }, parts)
+    seat.machine = new DynamoNode({ id, members, settings, bug, random: seededRandom(`${seed}/${id}/${seat.life}`) }, parts)
     for (const stream of STREAMS) {
       const disk = seat.disks[stream]
       disk.records = disk.records.slice(disk.old)
@@ -219,7 +219,7 @@ export class DynamoCluster {
     return id
   }
 
-  answerTo(id: string): ClientAnswer | null {
+  answerTo(id: string): DynamoReply | null {
     return this.#answers.get(id)?.answer ?? null
   }
 
@@ -227,7 +227,7 @@ export class DynamoCluster {
     return this.request(node, { type: 'put', key, value, op: op ?? this.nextOp(from), context, map: null, ...wanted }, { from })
   }
 
-  get(node: EndpointId, key: string, { from = 'c0', ...wanted }: Wanted & { readonly from?: EndpointId } = {}): Answered {
+  get(node: EndpointId, key: string, { from = 'c0', ...wanted }: QuorumOverrides & { readonly from?: EndpointId } = {}): Answered {
     return this.request(node, { type: 'get', key, map: null, ...wanted }, { from })
   }
 
@@ -251,8 +251,8 @@ export class DynamoCluster {
     return this.inspect(id, { what: 'status' }) as DynamoStatus
   }
 
-  peek(id: EndpointId, key: string): Peek {
-    return this.inspect(id, { what: 'peek', key }) as Peek
+  peek(id: EndpointId, key: string): KeyPeek {
+    return this.inspect(id, { what: 'peek', key }) as KeyPeek
   }
 
   counter(id: EndpointId, name: string): number {
@@ -263,14 +263,14 @@ export class DynamoCluster {
   /** The ring of a cluster whose members are these. */
   ring(members: readonly EndpointId[] = this.ids): Ring {
     const founders = members.map((node) => ({ kind: 'join', node, at: 0, by: node }) as const)
-    return buildRing(founders, readOptions(this.#setup.settings ?? {}), { distinct: true })
+    return buildRing(founders, parseDynamoOptions(this.#setup.settings ?? {}), { distinct: true })
   }
 
   /** A key whose homes are these, in this order if it matters. */
   keyFor(homes: readonly EndpointId[], inOrder = true): string {
     const ring = this.ring()
     for (let i = 0; i < 100_000; i++) {
-      const found = ring.preference(ring.partitionOf(`k${i}`)).slice(0, homes.length)
+      const found = ring.preferenceListOf(ring.partitionOf(`k${i}`)).slice(0, homes.length)
       if (inOrder ? found.join() === homes.join() : [...found].sort().join() === [...homes].sort().join()) return `k${i}`
     }
     throw new Error(`no key has the homes ${homes.join(' ')}`)
@@ -278,8 +278,8 @@ export class DynamoCluster {
 
   /** Every node that runs keeps the same copies, and nobody keeps a hint. */
   converged(): boolean {
-    const history = readHistory(this.status(this.live()[0] ?? 'n1').history)
-    const ring = buildRing(history, readOptions(this.#setup.settings ?? {}), { distinct: true })
+    const history = parseMembershipHistory(this.status(this.live()[0] ?? 'n1').history)
+    const ring = buildRing(history, parseDynamoOptions(this.#setup.settings ?? {}), { distinct: true })
     const copies = new Map<string, Set<string>>()
     for (const id of this.live()) {
       const { hints, incoming, outgoing } = this.status(id)
@@ -290,7 +290,7 @@ export class DynamoCluster {
       }
     }
     return [...copies].every(([key, found]) => {
-      const homes = ring.homes(ring.partitionOf(key))
+      const homes = ring.replicasOf(ring.partitionOf(key))
       const digests = new Set([...found].map((one) => one.split(' ')[1]))
       return digests.size === 1 && found.size === homes.length && [...found].every((one) => homes.includes(one.split(' ')[0] ?? ''))
     })
@@ -436,7 +436,7 @@ export class DynamoCluster {
     if (this.#seats.has(to)) this.#feed(to, [{ kind: 'message', from, message }])
     else if (typeof message.re === 'string' && !this.#answers.has(message.re)) {
       const { re, ...answer } = message
-      this.#answers.set(re, { atUs: this.nowUs, answer: answer as unknown as ClientAnswer })
+      this.#answers.set(re, { atUs: this.nowUs, answer: answer as unknown as DynamoReply })
     }
   }
 
@@ -487,7 +487,7 @@ export function values(answer: Answered): readonly string[] {
 }
 
 /** What the client holds after it. */
-export function contextOf(answer: Answered): Causality {
+export function contextOf(answer: Answered): CausalContext {
   if (answer?.type !== 'done') throw new Error(`no context: ${JSON.stringify(answer)}`)
   return answer.context
 }

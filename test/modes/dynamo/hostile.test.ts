@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { DynamoCluster, values } from './harness.ts'
 
 const TYPES = [
@@ -16,7 +16,7 @@ describe('hostile messages', () => {
   it('a hundred thousand of them never stop a node, nor touch a key', () => {
     const cluster = new DynamoCluster({ nodes: 3, settings: { 'anti-entropy': 'off', gossip: '60s' } })
     for (let i = 0; i < 10; i++) cluster.put('n1', `k${i}`, `v${i}`, { w: 3 })
-    const random = seeded('hostile')
+    const random = seededRandom('hostile')
     const junk = (depth: number): unknown => {
       switch (random.between(0, depth > 2 ? 9 : 13)) {
         case 0:

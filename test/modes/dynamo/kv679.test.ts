@@ -3,21 +3,24 @@
  * of its tests, kept there as an open problem): the place that was lost is filled by a repair before it coordinates again, so nothing looks lost.
  */
 import { describe, expect, it } from 'vitest'
-import { Minting } from '../../../src/modes/dynamo/minting.ts'
-import { readOptions } from '../../../src/modes/dynamo/settings.ts'
-import { has } from '../../../src/modes/dynamo/versions/causality.ts'
+import { ActorIdAllocator } from '../../../src/modes/dynamo/minting.ts'
+import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
+import { hasDot } from '../../../src/modes/dynamo/versions/causality.ts'
 import { createVersioning } from '../../../src/modes/dynamo/versions/versionings.ts'
-import type { Causality, Copy } from '../../../src/modes/dynamo/versions.ts'
+import type { CausalContext, KeyCopy } from '../../../src/modes/dynamo/versions.ts'
 import { contextOf, DynamoCluster, values } from './harness.ts'
 
-const versioning = createVersioning(readOptions({}), 'none')
+const versioning = createVersioning(parseDynamoOptions({}), 'none')
 
 /** N = 2: A and B are the homes, F stands in. Steps happen to the copy of one key. */
-function nineSteps(nameFor: (base: Copy | null) => string, minted: (dot: Copy['versions'][number]['dot']) => void): readonly string[] {
-  let a: Copy | null = null
-  let b: Copy | null = null
-  let f: Copy | null = null
-  const viaA = (value: string, op: string, context: Causality | null): Copy => {
+function nineSteps(
+  nameFor: (base: KeyCopy | null) => string,
+  minted: (dot: KeyCopy['versions'][number]['dot']) => void,
+): readonly string[] {
+  let a: KeyCopy | null = null
+  let b: KeyCopy | null = null
+  let f: KeyCopy | null = null
+  const viaA = (value: string, op: string, context: CausalContext | null): KeyCopy => {
     const { copy } = versioning.write(a ?? versioning.empty, { context, value, op, actor: nameFor(a), wallMs: 0 })
     const made = copy.versions.find((version) => version.op === op)
     if (made !== undefined) minted(made.dot)
@@ -48,10 +51,10 @@ function nineSteps(nameFor: (base: Copy | null) => string, minted: (dot: Copy['v
     .sort()
 }
 
-function ours(memory: () => Minting): readonly string[] {
+function ours(memory: () => ActorIdAllocator): readonly string[] {
   return nineSteps(
-    (base) => memory().nameFor('k', base ?? versioning.empty, 1),
-    (dot) => memory().minted('k', dot),
+    (base) => memory().actorFor('k', base ?? versioning.empty, 1),
+    (dot) => memory().recordDot('k', dot),
   )
 }
 
@@ -67,12 +70,12 @@ describe('F26', () => {
   })
 
   it('ours remembers the last event it minted, not whether it found something: v4 is there', () => {
-    const minting = new Minting('A', (copy, dot) => has(copy.seen, dot))
+    const minting = new ActorIdAllocator('A', (copy, dot) => hasDot(copy.seen, dot))
     expect(ours(() => minting)).toEqual(['v3', 'v4'])
   })
 
   it('open: memory that is gone without a new life, as from a disk put back from a copy, loses v4 here too', () => {
-    expect(ours(() => new Minting('A', (copy, dot) => has(copy.seen, dot)))).toEqual(['v3'])
+    expect(ours(() => new ActorIdAllocator('A', (copy, dot) => hasDot(copy.seen, dot)))).toEqual(['v3'])
   })
 
   /** The same with whole nodes: n1 loses its disk, so its next life has a name of its own. */

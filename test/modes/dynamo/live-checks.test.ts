@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { liveChecks } from '../../../src/modes/dynamo/live-checks.ts'
-import type { ClusterPort, Settings } from '../../../src/modes/mode.ts'
+import { dynamoLiveChecks } from '../../../src/modes/dynamo/live-checks.ts'
+import type { ClusterInspector, Settings } from '../../../src/modes/mode.ts'
 import { copyOf, FakeCluster } from './fake-cluster.ts'
 import { DynamoCluster } from './harness.ts'
 import { portOf } from './port.ts'
 
-function look(name: string, cluster: ClusterPort) {
-  const spec = liveChecks.find((one) => one.name === name)
+function look(name: string, cluster: ClusterInspector) {
+  const spec = dynamoLiveChecks.find((one) => one.name === name)
   if (spec === undefined) throw new Error(`no ${name}`)
-  return spec.look(cluster)
+  return spec.evaluate(cluster)
 }
 
 function filled(keys = 40): FakeCluster {
@@ -157,7 +157,7 @@ describe('placement (C5)', () => {
 
 describe('how long it may take', () => {
   it('three times three gossips, a look for hints and two Merkle rounds at five nodes, and then two rounds of quiet', () => {
-    const [converged, placement] = liveChecks
+    const [converged, placement] = dynamoLiveChecks
     expect(converged?.withinMs({}, 5)).toBe(3 * (3_000 + 1_000 + 10_000) + 10_000)
     expect(converged?.withinMs({ 'anti-entropy': 'off' }, 5)).toBe(12_000 + 2_000)
     expect(placement?.withinMs({}, 5)).toBe(3 * (3_000 + 1_000 + 10_000))

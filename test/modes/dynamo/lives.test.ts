@@ -1,22 +1,22 @@
 import { expect, test } from 'vitest'
-import type { Body } from '../../../src/modes/dynamo/house.ts'
-import { Lives } from '../../../src/modes/dynamo/lives.ts'
-import { Received } from '../../../src/modes/dynamo/received.ts'
+import type { MessageBody } from '../../../src/modes/dynamo/house.ts'
+import { IncarnationFencing } from '../../../src/modes/dynamo/lives.ts'
+import { DuplicateFilter } from '../../../src/modes/dynamo/received.ts'
 
 /** A node in this life: turns away what is for another. */
 function node() {
   const asked: unknown[] = []
   const self = { life: 3, asked }
-  const lives = new Lives((_to, body: Body, _patienceUs, done) => {
+  const lives = new IncarnationFencing((_to, body: MessageBody, _patienceUs, done) => {
     asked.push(body.life)
     done(body.type !== 'put' || body.life === self.life ? { type: 'done' } : { type: 'other-life', life: self.life })
   })
   const ask = (type: string): string | null => {
-    let heard: Body | null = null
-    lives.ask('n1', { type }, 1000, (answer) => {
+    let heard: MessageBody | null = null
+    lives.call('n1', { type }, 1000, (answer) => {
       heard = answer
     })
-    return (heard as Body | null)?.type ?? null
+    return (heard as MessageBody | null)?.type ?? null
   }
   return { self, ask }
 }
@@ -37,10 +37,10 @@ test('a read is for any life', () => {
 })
 
 test('a request that comes twice is known, one of another sender or number is another', () => {
-  const received = new Received()
-  expect(received.repeats('c1', 'q1')).toBe(false)
-  expect(received.repeats('c1', 'q1')).toBe(true)
-  expect(received.repeats('c2', 'q1')).toBe(false)
-  for (let i = 0; i < 8_000; i++) received.repeats('c1', `other${i}`)
-  expect(received.repeats('c1', 'q1')).toBe(true)
+  const received = new DuplicateFilter()
+  expect(received.isDuplicate('c1', 'q1')).toBe(false)
+  expect(received.isDuplicate('c1', 'q1')).toBe(true)
+  expect(received.isDuplicate('c2', 'q1')).toBe(false)
+  for (let i = 0; i < 8_000; i++) received.isDuplicate('c1', `other${i}`)
+  expect(received.isDuplicate('c1', 'q1')).toBe(true)
 })

@@ -1,16 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MerkleComparison } from '../../../src/modes/dynamo/merkle-compare.ts'
-import { HashTree } from '../../../src/modes/dynamo/merkle-tree.ts'
+import { XorMerkleTree } from '../../../src/modes/dynamo/merkle-tree.ts'
 
-function treeOf(entries: Iterable<readonly [string, string]>): HashTree {
-  const tree = new HashTree()
+function treeOf(entries: Iterable<readonly [string, string]>): XorMerkleTree {
+  const tree = new XorMerkleTree()
   for (const [key, digest] of entries) tree.set(key, digest)
   return tree
 }
 
 /** Both trees at hand. `rounds`: questions asked. */
-function compare(mine: HashTree, theirs: HashTree, atOnce?: number) {
+function compare(mine: XorMerkleTree, theirs: XorMerkleTree, atOnce?: number) {
   const walk = new MerkleComparison(mine.root, theirs.root, atOnce)
   for (let rounds = 0; rounds < 2_000; rounds++) {
     const next = walk.next()
@@ -19,13 +19,13 @@ function compare(mine: HashTree, theirs: HashTree, atOnce?: number) {
       const keyHashes = next.differing.reduce((sum, path) => sum + theirs.keys(path).length, 0)
       return { keys: [...new Set(keys)].sort(), hashes: walk.hashes, keyHashes, rounds }
     }
-    const children = (tree: HashTree) => next.ask.map((path) => tree.children(path))
-    expect(walk.take(children(mine), children(theirs))).toBe(true)
+    const children = (tree: XorMerkleTree) => next.ask.map((path) => tree.children(path))
+    expect(walk.addAnswers(children(mine), children(theirs))).toBe(true)
   }
   throw new Error('the walk does not end')
 }
 
-function differingKeys(mine: HashTree, theirs: HashTree, path: string): string[] {
+function differingKeys(mine: XorMerkleTree, theirs: XorMerkleTree, path: string): string[] {
   const [a, b] = [new Map(mine.keys(path)), new Map(theirs.keys(path))]
   return [...a.keys(), ...b.keys()].filter((key) => a.get(key) !== b.get(key))
 }
@@ -43,7 +43,7 @@ describe('HashTree', () => {
         ),
         ([all, shuffled, passing]) => {
           const kept = new Map(all)
-          const other = new HashTree()
+          const other = new XorMerkleTree()
           for (const [k, d] of passing) other.set(k, d)
           for (const [k] of passing) other.set(k, other.size % 2 === 0 && !kept.has(k) ? null : 'x')
           for (const [k, d] of shuffled) other.set(k, d)
@@ -89,7 +89,7 @@ describe('HashTree', () => {
   it('emptied, it is as one that never held a key', () => {
     const tree = treeOf([['a', '1']])
     tree.set('a', null)
-    expect([tree.root, tree.size, tree.children('')]).toEqual([new HashTree().root, 0, new HashTree().children('')])
+    expect([tree.root, tree.size, tree.children('')]).toEqual([new XorMerkleTree().root, 0, new XorMerkleTree().children('')])
   })
 
   it('has each key under one leaf, and nothing under what is no path', () => {
@@ -149,7 +149,7 @@ describe('MerkleComparison', () => {
   })
 
   it('one side empty: all leaves differ, and the walk ends', () => {
-    const { keys, hashes } = compare(treeOf(many(3_000)), new HashTree())
+    const { keys, hashes } = compare(treeOf(many(3_000)), new XorMerkleTree())
     expect(keys).toHaveLength(3_000)
     expect(hashes).toBe(1 + 16 + 256 + 1_024)
   })
@@ -159,19 +159,19 @@ describe('MerkleComparison', () => {
     const walk = new MerkleComparison(mine.root, theirs.root)
     const answer = [mine.children('')]
     const bad: unknown[] = [[], [[]], [['a']], [null], [Array.from({ length: 16 }, () => 7)], [Array.from({ length: 17 }, () => 'a')]]
-    for (const wrong of bad) expect(walk.take(answer, wrong as string[][])).toBe(false)
+    for (const wrong of bad) expect(walk.addAnswers(answer, wrong as string[][])).toBe(false)
     expect(walk.next()).toEqual({ ask: [''] })
-    expect(walk.take(answer, [theirs.children('')])).toBe(true)
+    expect(walk.addAnswers(answer, [theirs.children('')])).toBe(true)
   })
 
   it('of an answer that stops short the rest is asked again', () => {
-    const [mine, theirs] = [treeOf(many(3_000)), new HashTree()]
+    const [mine, theirs] = [treeOf(many(3_000)), new XorMerkleTree()]
     const walk = new MerkleComparison(mine.root, theirs.root)
-    walk.take([mine.children('')], [theirs.children('')])
+    walk.addAnswers([mine.children('')], [theirs.children('')])
     const next = walk.next()
     const asked = 'ask' in next ? next.ask : []
     expect(asked).toHaveLength(16)
-    walk.take(
+    walk.addAnswers(
       asked.slice(0, 3).map((path) => mine.children(path)),
       asked.slice(0, 3).map((path) => theirs.children(path)),
     )

@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest'
 import { PROBE_KEY } from '../../../src/machine/ids.ts'
-import { planOf } from '../../../src/modes/dynamo/client-plan.ts'
+import { planOperation } from '../../../src/modes/dynamo/client-plan.ts'
 import { dynamo } from '../../../src/modes/dynamo/dynamo.ts'
-import { readOptions } from '../../../src/modes/dynamo/settings.ts'
+import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
 import { findMode } from '../../../src/modes/registry.ts'
 import { DynamoCluster } from './harness.ts'
 
-const DEFAULTS = Object.fromEntries(dynamo.settings.map(({ name, fallback }) => [name, fallback]))
+const DEFAULTS = Object.fromEntries(dynamo.settings.map(({ name, defaultValue: fallback }) => [name, fallback]))
 const VALUES: Readonly<Record<string, string | null>> = { put: 'v', append: 'v' }
 
 describe('the mode', () => {
   it('is in the registry, and all its words parse', () => {
     expect(findMode('dynamo')?.settings).toBe(dynamo.settings)
-    expect(() => readOptions(DEFAULTS)).not.toThrow()
-    for (const preset of Object.values(dynamo.presets)) expect(() => readOptions({ ...DEFAULTS, ...preset })).not.toThrow()
-    expect(dynamo.refuse?.({ ...DEFAULTS, n: '7' }, 5)).toBe('n=7 keeps each key on 7 nodes, and 5 are too few')
-    expect(dynamo.refuse?.(DEFAULTS, 5)).toBeNull()
+    expect(() => parseDynamoOptions(DEFAULTS)).not.toThrow()
+    for (const preset of Object.values(dynamo.presets)) expect(() => parseDynamoOptions({ ...DEFAULTS, ...preset })).not.toThrow()
+    expect(dynamo.validateSettings?.({ ...DEFAULTS, n: '7' }, 5)).toBe('n=7 keeps each key on 7 nodes, and 5 are too few')
+    expect(dynamo.validateSettings?.(DEFAULTS, 5)).toBeNull()
   })
 
   it('a client takes every option that the language offers, and no other', () => {
@@ -24,7 +24,7 @@ describe('the mode', () => {
       for (const [name, value] of Object.entries(options)) {
         const offered = dynamo.dataOptions?.some((spec) => spec.name === name && spec.operations.includes(f)) === true
         const operation = { id: 1, f, key: 'k', value: VALUES[f] ?? null, timeoutUs: 1, options: { [name]: value } }
-        const plan = planOf(operation, readOptions(DEFAULTS))
+        const plan = planOperation(operation, parseDynamoOptions(DEFAULTS))
         const unknown = plan.kind === 'refused' && /takes no option/.test(plan.why)
         expect(unknown, `${f} ${name}`).toBe(!offered)
       }

@@ -1,9 +1,9 @@
 /** The deterministic cluster as the lab sees it. */
 import type { EndpointId } from '../../../src/machine/contract.ts'
-import type { ClusterPort, NodeView, Settings } from '../../../src/modes/mode.ts'
+import type { ClusterInspector, NodeView, Settings } from '../../../src/modes/mode.ts'
 import type { DynamoCluster } from './harness.ts'
 
-export function portOf(cluster: DynamoCluster, settings: Settings = {}): ClusterPort {
+export function portOf(cluster: DynamoCluster, settings: Settings = {}): ClusterInspector {
   const isLive = (id: EndpointId): boolean => cluster.live().includes(id)
   const nodes = (): readonly NodeView[] =>
     cluster.ids.map((id) => ({ id, state: isLive(id) ? 'live' : 'dead', status: isLive(id) ? cluster.status(id) : null, statusAgeMs: 1 }))

@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EndpointId } from '../../../src/machine/contract.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { ringFrom } from '../../../src/modes/dynamo/cluster-view.ts'
-import { predict } from '../../../src/modes/dynamo/predict.ts'
-import { readHistory } from '../../../src/modes/dynamo/ring/history.ts'
+import { cachedRingOf } from '../../../src/modes/dynamo/cluster-view.ts'
+import { predictDynamoHealth } from '../../../src/modes/dynamo/predict.ts'
+import { parseMembershipHistory } from '../../../src/modes/dynamo/ring/history.ts'
 import type { FaultView, NodeView, Settings } from '../../../src/modes/mode.ts'
 
 interface World {
@@ -30,10 +30,10 @@ function view({ nodes = 5, settings = {}, dead = [], sides, cut = [], bent = fal
     nodes: Object.entries(histories).map(([id, history]): NodeView => {
       return { id, state: 'live', status: { history, mapDigest: history, hints: {} }, statusAgeMs: 10 }
     }),
-    up: (id) => !dead.includes(id),
-    open: () => true,
-    linked: (a, b) => side(a) === side(b) && !cut.some(([x, y]) => (a === x && b === y) || (a === y && b === x)),
-    bent,
+    isUp: (id) => !dead.includes(id),
+    isOpen: () => true,
+    isLinked: (a, b) => side(a) === side(b) && !cut.some(([x, y]) => (a === x && b === y) || (a === y && b === x)),
+    isImpaired: bent,
     helpersDown,
   }
 }
@@ -47,66 +47,66 @@ function refilling(seen: FaultView, home: EndpointId): FaultView {
   return { ...seen, nodes }
 }
 
-const ring = ringFrom(readHistory(nodeIds(5).join(' ')), {})
+const ring = cachedRingOf(parseMembershipHistory(nodeIds(5).join(' ')), {})
 const partitionsWhere = (test: (homes: readonly EndpointId[]) => boolean): number =>
-  Array.from({ length: 64 }, (_, p) => ring.homes(p)).filter(test).length
+  Array.from({ length: 64 }, (_, p) => ring.replicasOf(p)).filter(test).length
 
 describe('five nodes, N = 3, R = W = 2, sloppy', () => {
   it('without hinted handoff no stand-in takes a write: W needs homes', () => {
     const [dead, lacking] = [['n1', 'n2'], partitionsWhere((homes) => homes.includes('n1') && homes.includes('n2'))]
-    expect(predict(view({ dead })).state).toBe('degraded')
+    expect(predictDynamoHealth(view({ dead })).state).toBe('degraded')
     const off = { 'hinted-handoff': 'off' }
-    expect(predict(view({ dead, settings: off }))).toMatchObject({
+    expect(predictDynamoHealth(view({ dead, settings: off }))).toMatchObject({
       state: 'unhealthy',
       why: `${lacking} of 64 partitions unreachable via 3 nodes`,
     })
-    expect(predict(view({ dead, settings: { ...off, w: '1' } })).state).toBe('degraded')
+    expect(predictDynamoHealth(view({ dead, settings: { ...off, w: '1' } })).state).toBe('degraded')
     // Nor can both sides of a cut write the same partition, where two homes are needed.
     const sides = [
       ['n1', 'n2'],
       ['n3', 'n4', 'n5'],
     ]
-    expect(predict(view({ sides })).why).toMatch(/diverging/)
-    expect(predict(view({ sides, settings: off })).why).not.toMatch(/diverging/)
+    expect(predictDynamoHealth(view({ sides })).why).toMatch(/diverging/)
+    expect(predictDynamoHealth(view({ sides, settings: off })).why).not.toMatch(/diverging/)
   })
 
   it('without the load balancer clients reach nobody, however well the nodes are', () => {
-    expect(predict(view({ settings: { coordination: 'server' }, helpersDown: ['b0'] }))).toEqual({
+    expect(predictDynamoHealth(view({ settings: { coordination: 'server' }, helpersDown: ['b0'] }))).toEqual({
       state: 'unhealthy',
       uncertain: false,
       spare: 0,
       why: 'the load balancer b0 is down',
     })
-    expect(predict(view({ settings: { coordination: 'server' } })).state).toBe('healthy')
+    expect(predictDynamoHealth(view({ settings: { coordination: 'server' } })).state).toBe('healthy')
   })
 
   it('a load balancer that is cut off is no better than none, and one that reaches some serves through those', () => {
     const settings = { coordination: 'server' }
     const nodes = nodeIds(5)
-    expect(predict(view({ settings, cut: nodes.map((id) => ['b0', id]) }))).toEqual({
+    expect(predictDynamoHealth(view({ settings, cut: nodes.map((id) => ['b0', id]) }))).toEqual({
       state: 'unhealthy',
       uncertain: false,
       spare: 0,
       why: 'the load balancer b0 reaches no node of the ring',
     })
-    expect(predict(view({ settings, cut: [['n1', 'b0']] }))).toEqual({
+    expect(predictDynamoHealth(view({ settings, cut: [['n1', 'b0']] }))).toEqual({
       state: 'healthy',
       uncertain: false,
       spare: 2,
       why: 'b0 reaches 4 of 5 nodes; can lose 2 more',
     })
     // Where nobody goes through it, nobody misses it.
-    expect(predict(view({ cut: nodes.map((id) => ['b0', id]) })).state).toBe('healthy')
+    expect(predictDynamoHealth(view({ cut: nodes.map((id) => ['b0', id]) })).state).toBe('healthy')
   })
 
   it('is uncertain while a home that came back empty does not count in reads', () => {
-    expect(predict(refilling(view({ histories: histories(5) }), 'n3'))).toMatchObject({ state: 'healthy', uncertain: true })
+    expect(predictDynamoHealth(refilling(view({ histories: histories(5) }), 'n3'))).toMatchObject({ state: 'healthy', uncertain: true })
   })
 
   it('says which home quorums do not count, and for whom it waits, where too few others are left', () => {
     const dead = ['n2']
     const told = (nodes: number, settings: Settings) =>
-      predict(refilling(view({ nodes, dead, histories: histories(nodes), settings }), 'n3'))
+      predictDynamoHealth(refilling(view({ nodes, dead, histories: histories(nodes), settings }), 'n3'))
     const waits = { state: 'unhealthy', uncertain: true, spare: 0, why: 'quorums do not count n3 without n2' }
     for (const nodes of [3, 5]) {
       expect(told(nodes, { quorum: 'strict' })).toEqual(waits)
@@ -119,12 +119,17 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
   })
 
   it('all linked is healthy', () => {
-    expect(predict(view({}))).toEqual({ state: 'healthy', uncertain: false, spare: 2, why: 'all 3 homes linked everywhere; can lose 2' })
+    expect(predictDynamoHealth(view({}))).toEqual({
+      state: 'healthy',
+      uncertain: false,
+      spare: 2,
+      why: 'all 3 homes linked everywhere; can lose 2',
+    })
   })
 
   it('one down is degraded, for the partitions that it is a home of', () => {
     const lacking = partitionsWhere((homes) => homes.includes('n2'))
-    expect(predict(view({ dead: ['n2'] }))).toEqual({
+    expect(predictDynamoHealth(view({ dead: ['n2'] }))).toEqual({
       state: 'degraded',
       uncertain: false,
       spare: 1,
@@ -136,7 +141,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
     const gone = ['n1', 'n2', 'n3']
     const without = partitionsWhere((homes) => homes.every((home) => gone.includes(home)))
     expect(without).toBeGreaterThan(0)
-    expect(predict(view({ dead: gone }))).toMatchObject({
+    expect(predictDynamoHealth(view({ dead: gone }))).toMatchObject({
       state: 'unhealthy',
       spare: 0,
       why: `${without} of 64 partitions without data via n4 n5`,
@@ -144,11 +149,11 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
   })
 
   it('four down: one answer is out of reach of R = 2', () => {
-    expect(predict(view({ dead: ['n1', 'n2', 'n3', 'n5'] }))).toMatchObject({
+    expect(predictDynamoHealth(view({ dead: ['n1', 'n2', 'n3', 'n5'] }))).toMatchObject({
       state: 'unhealthy',
       why: '64 of 64 partitions unreachable via n4',
     })
-    expect(predict(view({ dead: nodeIds(5) }))).toMatchObject({ state: 'unhealthy', why: 'no node of the ring is up' })
+    expect(predictDynamoHealth(view({ dead: nodeIds(5) }))).toMatchObject({ state: 'unhealthy', why: 'no node of the ring is up' })
   })
 
   it('a cut in two: both sides write, so the store diverges', () => {
@@ -157,7 +162,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
       ['n3', 'n4', 'n5'],
     ]
     const without = partitionsWhere((homes) => !homes.includes('n1') && !homes.includes('n2'))
-    expect(predict(view({ sides }))).toMatchObject({
+    expect(predictDynamoHealth(view({ sides }))).toMatchObject({
       state: 'unhealthy',
       uncertain: false,
       why: `${without} of 64 partitions without data via n1 n2; diverging`,
@@ -165,7 +170,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
   })
 
   it('one link cut: two coordinators differ, and it is not certain who coordinates', () => {
-    expect(predict(view({ cut: [['n1', 'n2']] }))).toMatchObject({
+    expect(predictDynamoHealth(view({ cut: [['n1', 'n2']] }))).toMatchObject({
       state: 'degraded',
       uncertain: true,
       why: expect.stringMatching(/; diverging$/),
@@ -173,7 +178,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
   })
 
   it('a rule that only bends makes it uncertain', () => {
-    expect(predict(view({ bent: true }))).toMatchObject({ state: 'healthy', uncertain: true })
+    expect(predictDynamoHealth(view({ bent: true }))).toMatchObject({ state: 'healthy', uncertain: true })
   })
 })
 
@@ -181,12 +186,12 @@ describe('other settings', () => {
   it('R = W = 1: a node alone serves what it keeps', () => {
     const settings = { r: '1', w: '1' }
     const without = partitionsWhere((homes) => !homes.includes('n4'))
-    expect(predict(view({ settings, dead: ['n1', 'n2', 'n3', 'n5'] }))).toMatchObject({
+    expect(predictDynamoHealth(view({ settings, dead: ['n1', 'n2', 'n3', 'n5'] }))).toMatchObject({
       state: 'unhealthy',
       why: `${without} of 64 partitions without data via n4`,
     })
-    expect(predict(view({ nodes: 3, settings, dead: ['n1', 'n2'] }))).toMatchObject({ state: 'degraded', spare: 0 })
-    expect(predict(view({ nodes: 3, settings }))).toMatchObject({ state: 'healthy', spare: 2 })
+    expect(predictDynamoHealth(view({ nodes: 3, settings, dead: ['n1', 'n2'] }))).toMatchObject({ state: 'degraded', spare: 0 })
+    expect(predictDynamoHealth(view({ nodes: 3, settings }))).toMatchObject({ state: 'healthy', spare: 2 })
   })
 
   it('strict: stand-ins do not count, so the minority is out of reach and nothing diverges there', () => {
@@ -197,11 +202,11 @@ describe('other settings', () => {
     const left = partitionsWhere((homes) => homes.filter((home) => sides[0]?.includes(home)).length < 2)
     const right = partitionsWhere((homes) => homes.filter((home) => sides[1]?.includes(home)).length < 2)
     expect(left + right).toBe(64)
-    expect(predict(view({ settings: { quorum: 'strict' }, sides }))).toMatchObject({
+    expect(predictDynamoHealth(view({ settings: { quorum: 'strict' }, sides }))).toMatchObject({
       state: 'unhealthy',
       why: '64 of 64 partitions unreachable via 5 nodes',
     })
-    expect(predict(view({ settings: { quorum: 'strict' } }))).toMatchObject({ state: 'healthy', spare: 1 })
+    expect(predictDynamoHealth(view({ settings: { quorum: 'strict' } }))).toMatchObject({ state: 'healthy', spare: 1 })
   })
 
   it('racks: the loss of one is never the loss of the data', () => {
@@ -211,18 +216,18 @@ describe('other settings', () => {
       ['n3', 'n4'],
       ['n5', 'n6'],
     ]) {
-      expect(predict(view({ nodes: 6, settings, dead: rack }))).toMatchObject({
+      expect(predictDynamoHealth(view({ nodes: 6, settings, dead: rack }))).toMatchObject({
         state: 'degraded',
         why: expect.stringMatching(/^64 of 64/),
       })
     }
     // Without racks the same loss leaves some partitions with one home, but none without.
-    expect(predict(view({ nodes: 6, settings, dead: ['n1', 'n3', 'n5'] })).state).toBe('unhealthy')
+    expect(predictDynamoHealth(view({ nodes: 6, settings, dead: ['n1', 'n3', 'n5'] })).state).toBe('unhealthy')
   })
 
   it('fewer members than N: never healthy', () => {
     const histories = { n1: 'n1 n2', n2: 'n1 n2' }
-    expect(predict(view({ nodes: 2, histories }))).toMatchObject({
+    expect(predictDynamoHealth(view({ nodes: 2, histories }))).toMatchObject({
       state: 'degraded',
       spare: 0,
       why: '64 of 64 partitions lack copies; can lose no more',
@@ -231,7 +236,7 @@ describe('other settings', () => {
 
   it('one server alone: the words say that the others are not meant', () => {
     const sides = [['n1', 'n2', 'n3', 'n4'], ['n5']]
-    expect(predict(view({ sides }))).toMatchObject({ state: 'unhealthy', why: '64 of 64 partitions unreachable only via n5' })
+    expect(predictDynamoHealth(view({ sides }))).toMatchObject({ state: 'unhealthy', why: '64 of 64 partitions unreachable only via n5' })
   })
 
   it('ten words at most', () => {
@@ -243,7 +248,7 @@ describe('other settings', () => {
         fc.subarray(nodeIds(5)),
         (dead, r, quorum, left) => {
           const sides = [left, nodeIds(5).filter((id) => !left.includes(id))]
-          const { why, spare, state } = predict(view({ dead, settings: { r: String(r), quorum }, sides }))
+          const { why, spare, state } = predictDynamoHealth(view({ dead, settings: { r: String(r), quorum }, sides }))
           expect(why.split(' ').length).toBeLessThanOrEqual(10)
           if (state === 'unhealthy') expect(spare).toBe(0)
         },
@@ -253,8 +258,9 @@ describe('other settings', () => {
 
   it('spare is exact: so many may fail whichever they are, and some choice of one more is unhealthy', () => {
     for (const settings of [{}, { quorum: 'strict' }, { r: '1', w: '1' }, { r: '3', w: '1' }] as Settings[]) {
-      const { spare } = predict(view({ settings }))
-      const states = (count: number): string[] => choose(nodeIds(5), count).map((dead) => predict(view({ settings, dead })).state)
+      const { spare } = predictDynamoHealth(view({ settings }))
+      const states = (count: number): string[] =>
+        choose(nodeIds(5), count).map((dead) => predictDynamoHealth(view({ settings, dead })).state)
       expect(states(spare)).not.toContain('unhealthy')
       expect(states(spare + 1)).toContain('unhealthy')
     }
@@ -270,28 +276,33 @@ describe('the map that the nodes themselves go by', () => {
   it('a node that was started but has not joined is no coordinator, and nothing lacks it', () => {
     const joined = 'n1 n2 n3 n4 n5'
     const histories = { n1: joined, n2: joined, n3: joined, n4: joined, n5: joined, n6: joined }
-    expect(predict(view({ nodes: 6, histories, dead: ['n6'] })).state).toBe('healthy')
+    expect(predictDynamoHealth(view({ nodes: 6, histories, dead: ['n6'] })).state).toBe('healthy')
     const after = `${joined} +n6.1.n1`
     const knowing = Object.fromEntries(nodeIds(6).map((id) => [id, after]))
-    expect(predict(view({ nodes: 6, histories: knowing, dead: ['n6'] })).state).toBe('degraded')
+    expect(predictDynamoHealth(view({ nodes: 6, histories: knowing, dead: ['n6'] })).state).toBe('degraded')
   })
 
   it('one that left is lacked by nobody', () => {
     const left = 'n1 n2 n3 n4 n5 -n5.1.n5'
     const histories = Object.fromEntries(nodeIds(4).map((id) => [id, left]))
-    expect(predict(view({ histories, dead: ['n5'] })).state).toBe('healthy')
+    expect(predictDynamoHealth(view({ histories, dead: ['n5'] })).state).toBe('healthy')
   })
 
   it('two halves that never met diverge, though every link is open (F41)', () => {
     const settings = { founders: 'n1,n2,n3/n4,n5,n6' }
-    expect(predict(view({ nodes: 6, settings }))).toMatchObject({ state: 'healthy', why: expect.stringMatching(/; diverging$/) })
+    expect(predictDynamoHealth(view({ nodes: 6, settings }))).toMatchObject({
+      state: 'healthy',
+      why: expect.stringMatching(/; diverging$/),
+    })
     const met = Object.fromEntries(nodeIds(6).map((id) => [id, nodeIds(6).join(' ')]))
-    expect(predict(view({ nodes: 6, settings, histories: met })).why).not.toMatch(/diverging/)
+    expect(predictDynamoHealth(view({ nodes: 6, settings, histories: met })).why).not.toMatch(/diverging/)
   })
 
   it('a hundred nodes in two halves are predicted in no time worth naming', () => {
     const left = nodeIds(100).slice(0, 50)
     const sides = [left, nodeIds(100).slice(50)]
-    expect(predict(view({ nodes: 100, settings: { partitions: '512' }, sides })).why).toMatch(/via 100 nodes|via 50 nodes|diverging/)
+    expect(predictDynamoHealth(view({ nodes: 100, settings: { partitions: '512' }, sides })).why).toMatch(
+      /via 100 nodes|via 50 nodes|diverging/,
+    )
   })
 })

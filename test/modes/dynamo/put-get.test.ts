@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../../src/machine/codec.ts'
-import { MAX_MESSAGE } from '../../../src/node/fragments.ts'
+import { MAX_MESSAGE_BYTES } from '../../../src/node/fragments.ts'
 import { contextOf, DynamoCluster, values } from './harness.ts'
 
 describe('puts and gets on a healthy cluster', () => {
@@ -134,7 +134,7 @@ describe('F22: large siblings', () => {
     cluster.eventually('all is on its homes', () => cluster.converged(), 60_000)
     const read = cluster.get('n4', key, { r: 3 })
     expect(values(read)).toHaveLength(15)
-    expect(largest).toBeLessThan(MAX_MESSAGE)
+    expect(largest).toBeLessThan(MAX_MESSAGE_BYTES)
     expect(cluster.put('n5', key, 'all', { context: contextOf(read), w: 3 })?.type).toBe('done')
     expect(values(cluster.get('n1', key, { r: 3 }))).toEqual(['all'])
   })

@@ -76,11 +76,11 @@ describe('sloppy quorum', () => {
     const cluster = new DynamoCluster({ nodes: 8, settings: { 'anti-entropy': 'off', 'hint-scan': '60s' } })
     const ring = cluster.ring()
     const partition = ring.partitionOf('k')
-    const last = ring.preference(partition).at(-1) ?? ''
+    const last = ring.preferenceListOf(partition).at(-1) ?? ''
     cluster.fate = ({ message }) => (message.type === 'forward' ? 'drop' : 'deliver')
     expect(cluster.put(last, 'k', 'v', { w: 3 })).toMatchObject({ type: 'done', node: last, got: 3 })
     const hinted = cluster.ids.flatMap((id) => Object.keys(cluster.status(id).hints))
-    expect(hinted.sort()).toEqual([...ring.homes(partition)].sort())
+    expect(hinted.sort()).toEqual([...ring.replicasOf(partition)].sort())
   })
 
   it('a stand-in serves its hints: two stand-ins alone answer what was written to them', () => {

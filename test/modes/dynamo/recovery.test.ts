@@ -26,7 +26,7 @@ function play(versions: string, commands: readonly Command[], endsWithLeave: boo
   const cluster = new DynamoCluster({ nodes: 4, settings: { ...SETTINGS, versions } })
   const ring = cluster.ring()
   const names = Array.from({ length: 100 }, (_, i) => `k${i}`)
-  const isHome = (key: string): boolean => ring.homes(ring.partitionOf(key)).includes(NODE)
+  const isHome = (key: string): boolean => ring.replicasOf(ring.partitionOf(key)).includes(NODE)
   const keys = [...names.filter(isHome).slice(0, 2), names.find((key) => !isHome(key)) ?? '']
   const letters: Letter[] = []
   cluster.onSend = (letter) => {

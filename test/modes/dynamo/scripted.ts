@@ -1,16 +1,16 @@
 /** A client, or a balancer, among nodes that answer as a test says: the machine under test is the shipped one, driven by the contract. */
 import type { Control, EndpointId, Input, Machine, Operation, OperationResult, Output } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import { Balancer } from '../../../src/modes/dynamo/balancer.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import { DynamoLoadBalancer } from '../../../src/modes/dynamo/balancer.ts'
 import { DynamoClient } from '../../../src/modes/dynamo/client.ts'
-import type { ClientAnswer } from '../../../src/modes/dynamo/client-protocol.ts'
+import type { DynamoReply } from '../../../src/modes/dynamo/client-protocol.ts'
 import { buildRing } from '../../../src/modes/dynamo/ring/build.ts'
-import type { Change, Ring } from '../../../src/modes/dynamo/ring/ring.ts'
-import { readOptions } from '../../../src/modes/dynamo/settings.ts'
+import type { Ring, RingChange } from '../../../src/modes/dynamo/ring/ring.ts'
+import { parseDynamoOptions } from '../../../src/modes/dynamo/settings.ts'
 
 export type Fields = Readonly<Record<string, unknown>> & { readonly type: string }
 /** What a node answers; null is silence. Anything at all may come back. */
-export type Script = (node: EndpointId, request: Fields) => ClientAnswer | Fields | null | undefined
+export type Script = (node: EndpointId, request: Fields) => DynamoReply | Fields | null | undefined
 
 export interface Asked extends Fields {
   readonly to: EndpointId
@@ -19,12 +19,12 @@ export interface Asked extends Fields {
 
 export const NODES: readonly EndpointId[] = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-export function founders(nodes: readonly EndpointId[] = NODES): readonly Change[] {
+export function founders(nodes: readonly EndpointId[] = NODES): readonly RingChange[] {
   return nodes.map((node) => ({ kind: 'join', node, at: 0, by: node }))
 }
 
-export function ringOf(history: readonly Change[]): Ring {
-  return buildRing(history, readOptions({}), { distinct: true })
+export function ringOf(history: readonly RingChange[]): Ring {
+  return buildRing(history, parseDynamoOptions({}), { distinct: true })
 }
 
 export const HISTORY = founders()
@@ -32,7 +32,7 @@ export const RING = ringOf(founders())
 
 /** The nodes that keep the key, best first. */
 export function homesOf(key: string): readonly EndpointId[] {
-  return RING.preference(RING.partitionOf(key))
+  return RING.preferenceListOf(RING.partitionOf(key))
 }
 
 export class Scripted {
@@ -52,11 +52,11 @@ export class Scripted {
     { settings = {}, role = 'client', life = 1 }: { settings?: Record<string, string>; role?: string; life?: number } = {},
   ) {
     this.script = script
-    const random = seeded('scripted')
+    const random = seededRandom('scripted')
     this.#machine =
       role === 'client'
         ? new DynamoClient({ id: 'c1', nodes: NODES, settings, random })
-        : new Balancer({ id: 'b0', nodes: NODES, settings, random })
+        : new DynamoLoadBalancer({ id: 'b0', nodes: NODES, settings, random })
     this.feed([{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: life }])
   }
 

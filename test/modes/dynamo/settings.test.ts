@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { refuse } from '../../../src/modes/dynamo/settings.ts'
+import { validateDynamoSettings } from '../../../src/modes/dynamo/settings.ts'
 
 describe('settings that do not go together', () => {
   it.each([
@@ -17,6 +17,6 @@ describe('settings that do not go together', () => {
     [{ founders: 'n1,n2/n3,n1' }, 5, 'founders=n1,n2/n3,n1 names n1 twice: a node is in one group'],
     [{ racks: 'n1,n2/n3,n4/n5', founders: 'together' }, 5, null],
   ])('%j on %i nodes', (settings, nodes, why) => {
-    expect(refuse(settings, nodes)).toBe(why)
+    expect(validateDynamoSettings(settings, nodes)).toBe(why)
   })
 })

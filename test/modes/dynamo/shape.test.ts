@@ -2,15 +2,15 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { decode, encode } from '../../../src/machine/codec.ts'
 import { decodeContext, encodeContext } from '../../../src/modes/dynamo/context.ts'
-import { readActor, readCausality, readClock, readCopy, readOp, readVersion } from '../../../src/modes/dynamo/shape.ts'
-import { add, NOTHING } from '../../../src/modes/dynamo/versions/causality.ts'
-import { digest } from '../../../src/modes/dynamo/versions/copy.ts'
-import type { Causality, Copy } from '../../../src/modes/dynamo/versions.ts'
+import { parseActor, parseCausalContext, parseClock, parseCopy, parseVersion, parseWriteId } from '../../../src/modes/dynamo/shape.ts'
+import { addDot, NO_EVENTS } from '../../../src/modes/dynamo/versions/causality.ts'
+import { digestCopy } from '../../../src/modes/dynamo/versions/copy.ts'
+import type { CausalContext, KeyCopy } from '../../../src/modes/dynamo/versions.ts'
 import { readKey, readList, readValue } from '../../../src/modes/shape.ts'
 import { KINDS, make, Replicas } from './versions/replicas.ts'
 
 const dots = fc.array(fc.record({ actor: fc.constantFrom('n1', 'n4.2', 'n12.1.3'), n: fc.integer({ min: 1, max: 9 }) }), { maxLength: 12 })
-const causality = dots.map((list): Causality => list.reduce(add, NOTHING))
+const causality = dots.map((list): CausalContext => list.reduce(addDot, NO_EVENTS))
 
 describe('untrusted bodies', () => {
   test.each(KINDS)('%s: a copy survives the wire, and so does its digest', (kind) => {
@@ -20,28 +20,28 @@ describe('untrusted bodies', () => {
     replicas.put('n4.2', null, context)
     replicas.send('n4.2', 'n1')
     const copy = replicas.at('n1')
-    const back = readCopy(decode(encode(copy)))
+    const back = parseCopy(decode(encode(copy)))
     expect(back).toEqual(copy)
-    expect(back && digest(back)).toBe(digest(copy))
+    expect(back && digestCopy(back)).toBe(digestCopy(copy))
   })
 
   test('anything else is undefined, and nothing throws', () => {
-    const readers = [readCopy, readCausality, readClock, readVersion, readKey, readValue, readOp, readActor]
+    const readers = [parseCopy, parseCausalContext, parseClock, parseVersion, readKey, readValue, parseWriteId, parseActor]
     fc.assert(
       fc.property(fc.anything(), (raw) => {
         for (const read of readers) {
           const value = read(raw)
           expect(value === undefined || value === null || typeof value === typeof raw).toBe(true)
         }
-        expect(readCopy(raw)).toBeUndefined()
+        expect(parseCopy(raw)).toBeUndefined()
       }),
     )
   })
 
   test('one wrong part spoils the whole', () => {
-    const good: Copy = new Replicas(make('dotted')).at('n1')
+    const good: KeyCopy = new Replicas(make('dotted')).at('n1')
     const version = { dot: { actor: 'n1', n: 1 }, clock: {}, value: 'v', op: 'c1.1', wallMs: 1 }
-    expect(readCopy({ ...good, versions: [version] })).toBeDefined()
+    expect(parseCopy({ ...good, versions: [version] })).toBeDefined()
     for (const wrong of [
       { ...version, dot: { actor: 'n1', n: 0 } },
       { ...version, dot: { actor: '__proto__', n: 1 } },
@@ -53,9 +53,9 @@ describe('untrusted bodies', () => {
       { ...version, op: 'c1' },
       { ...version, wallMs: Number.NaN },
     ]) {
-      expect(readCopy({ ...good, versions: [version, wrong] })).toBeUndefined()
+      expect(parseCopy({ ...good, versions: [version, wrong] })).toBeUndefined()
     }
-    expect(readCopy({ ...good, seen: { clock: {}, dots: [{ actor: 'n1' }] } })).toBeUndefined()
+    expect(parseCopy({ ...good, seen: { clock: {}, dots: [{ actor: 'n1' }] } })).toBeUndefined()
     expect(readList(Array.from({ length: 4 }), () => 1, 3)).toBeUndefined()
   })
 
@@ -68,7 +68,7 @@ describe('untrusted bodies', () => {
         { actor: 'n2', n: 1 },
       ],
     }
-    expect(readCausality(raw)).toEqual({ clock: { n1: 3, n2: 1 }, dots: [{ actor: 'n1', n: 5 }] })
+    expect(parseCausalContext(raw)).toEqual({ clock: { n1: 3, n2: 1 }, dots: [{ actor: 'n1', n: 5 }] })
   })
 
   test('keys are bounded in bytes, and may be the names of anything', () => {

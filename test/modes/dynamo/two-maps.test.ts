@@ -24,7 +24,7 @@ function divided(): { readonly cluster: DynamoCluster; readonly moved: readonly 
   expect(cluster.status('n2').members).toEqual(founders)
   const ring = cluster.ring(founders)
   const moved = KEYS.filter((key) => {
-    const homes = ring.homes(ring.partitionOf(key))
+    const homes = ring.replicasOf(ring.partitionOf(key))
     return homes.includes('n2') && homes.some((home) => home !== 'n2' && cluster.peek(home, key).value === null)
   })
   expect(moved.length).toBeGreaterThan(0)
@@ -54,7 +54,7 @@ describe('by an older map', () => {
     // Three others have it, so n2 has no part in it any more.
     const given = KEYS.filter(
       (key) =>
-        ring.homes(ring.partitionOf(key)).includes('n2') &&
+        ring.replicasOf(ring.partitionOf(key)).includes('n2') &&
         cluster.ids.filter((id) => id !== 'n2' && cluster.peek(id, key).value !== null).length === 3,
     )
     expect(given.length).toBeGreaterThan(0)
@@ -149,7 +149,7 @@ describe('while not all have heard of a newcomer', () => {
       cluster.boot('n2', founders)
       cluster.run(5_000)
       const old = cluster.ring(founders)
-      const keys = KEYS.filter((key) => here.every((home) => old.homes(old.partitionOf(key)).includes(home)))
+      const keys = KEYS.filter((key) => here.every((home) => old.replicasOf(old.partitionOf(key)).includes(home)))
       expect(keys.length).toBeGreaterThan(20)
       expect(missed(cluster, keys, { at: 'n1', read: 'n6' }).stale).toEqual([])
       cluster.heal()
@@ -174,7 +174,7 @@ describe('while not all have heard of a newcomer', () => {
     cluster.boot('n2', founders)
     cluster.run(8_000)
     const old = cluster.ring(founders)
-    return { cluster, keys: KEYS.filter((key) => !old.homes(old.partitionOf(key)).includes('n4')) }
+    return { cluster, keys: KEYS.filter((key) => !old.replicasOf(old.partitionOf(key)).includes('n4')) }
   }
 
   it.each([

@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { homesOf } from '../../../src/modes/dynamo/cluster-view.ts'
-import { face } from '../../../src/modes/dynamo/face.ts'
-import { statusOf } from '../../../src/modes/dynamo/status.ts'
-import { keySubjects, subjects, summarize } from '../../../src/modes/dynamo/view.ts'
-import { describe as words } from '../../../src/modes/dynamo/words.ts'
+import { placementOf } from '../../../src/modes/dynamo/cluster-view.ts'
+import { dynamoStatusRow } from '../../../src/modes/dynamo/face.ts'
+import { asDynamoStatus } from '../../../src/modes/dynamo/status.ts'
+import { dynamoKeySubjects, dynamoSubjects, summarizeDynamoCluster } from '../../../src/modes/dynamo/view.ts'
+import { describeDynamoEvent as words } from '../../../src/modes/dynamo/words.ts'
 import { copyOf, FakeCluster, type FakeNode } from './fake-cluster.ts'
 import { DynamoCluster } from './harness.ts'
 
 function read(cluster: FakeCluster, name: string, node: string | null = null): string | number | null {
-  const spec = subjects.find((subject) => subject.name === name)
+  const spec = dynamoSubjects.find((subject) => subject.name === name)
   if (spec === undefined) throw new Error(`no ${name}`)
   expect(spec.args).toBe(node === null ? 'none' : 'node')
   return spec.read(cluster.nodes(), node)
@@ -49,14 +49,14 @@ describe('subjects', () => {
     cluster.node('n2').state = 'asleep'
     expect([read(cluster, 'hints', 'n2'), read(cluster, 'hints', 'n9')]).toEqual([null, null])
     const raft = [{ id: 'n1', state: 'live', status: { role: 'leader', term: 3 }, statusAgeMs: 1 } as const]
-    for (const { read: of, args } of subjects) expect(of(raft, args === 'node' ? 'n1' : null)).toBeNull()
+    for (const { read: of, args } of dynamoSubjects) expect(of(raft, args === 'node' ? 'n1' : null)).toBeNull()
   })
 
   it('about a key, asked of every node: the most siblings, and how many keep it', async () => {
     const cluster = new FakeCluster(5)
     const [home = ''] = cluster.put('cart', copyOf('eggs'))
     cluster.node(home).copies.set('cart', copyOf('eggs', 'milk', null))
-    const of = (name: string, key: string) => keySubjects.find((one) => one.name === name)?.read(cluster, key)
+    const of = (name: string, key: string) => dynamoKeySubjects.find((one) => one.name === name)?.read(cluster, key)
     expect([await of('siblings', 'cart'), await of('copies', 'cart')]).toEqual([3, 3])
     expect([await of('siblings', 'none'), await of('copies', 'none')]).toEqual([0, 0])
     for (const node of cluster.all) node.state = 'dead'
@@ -68,30 +68,30 @@ describe('homes and stand-ins of a key', () => {
   it('as many stand in as homes are away, in the order of the list', () => {
     const cluster = new FakeCluster(6)
     const { ring } = cluster.node('n1')
-    const list = ring.preference(ring.partitionOf('city'))
-    expect(homesOf(cluster, 'city')).toEqual({ homes: list.slice(0, 3), fallbacks: [] })
+    const list = ring.preferenceListOf(ring.partitionOf('city'))
+    expect(placementOf(cluster, 'city')).toEqual({ homes: list.slice(0, 3), fallbacks: [] })
     const [a = '', b = '', , d = ''] = list
     cluster.node(a).state = 'dead'
-    expect(homesOf(cluster, 'city').fallbacks).toEqual([d])
+    expect(placementOf(cluster, 'city').fallbacks).toEqual([d])
     // Alive, but most do not hear it.
     for (const node of cluster.all) node.down = [b]
-    expect(homesOf(cluster, 'city').fallbacks).toEqual(list.slice(3, 5))
+    expect(placementOf(cluster, 'city').fallbacks).toEqual(list.slice(3, 5))
     cluster.node(d).state = 'dead'
-    expect(homesOf(cluster, 'city').fallbacks).toEqual(list.slice(4, 6))
+    expect(placementOf(cluster, 'city').fallbacks).toEqual(list.slice(4, 6))
   })
 
   it('one that a single node takes to be down is not away', () => {
     const cluster = new FakeCluster(5)
-    const { homes } = homesOf(cluster, 'city')
+    const { homes } = placementOf(cluster, 'city')
     const lonely = cluster.all.find(({ id }) => id !== homes[0])
     if (lonely !== undefined) lonely.down = [homes[0] ?? '']
-    expect(homesOf(cluster, 'city').fallbacks).toEqual([])
+    expect(placementOf(cluster, 'city').fallbacks).toEqual([])
   })
 
   it('nobody answers: nobody is known', () => {
     const cluster = new FakeCluster(2)
     for (const node of cluster.all) node.state = 'dead'
-    expect(homesOf(cluster, 'city')).toEqual({ homes: [], fallbacks: [] })
+    expect(placementOf(cluster, 'city')).toEqual({ homes: [], fallbacks: [] })
   })
 })
 
@@ -103,7 +103,7 @@ describe('what is not whole', () => {
   const concern = (spoil: (cluster: FakeCluster) => void) => {
     const cluster = new FakeCluster(5)
     spoil(cluster)
-    return summarize(cluster.nodes()).concern
+    return summarizeDynamoCluster(cluster.nodes()).concern
   }
 
   it.each<[string, (cluster: FakeCluster) => void, object]>([
@@ -149,7 +149,7 @@ describe('what is not whole', () => {
 
   it('the sides of a partition are not all called down: they take each other for it', () => {
     const cluster = new FakeCluster(5)
-    const told = () => summarize(cluster.nodes()).concern
+    const told = () => summarizeDynamoCluster(cluster.nodes()).concern
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = ['n1', 'n2']
     expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for each other' })
@@ -159,7 +159,7 @@ describe('what is not whole', () => {
 
   it('one that is cut off is named, and not those whom it misses', () => {
     const cluster = new FakeCluster(5)
-    const told = () => summarize(cluster.nodes()).concern
+    const told = () => summarizeDynamoCluster(cluster.nodes()).concern
     cluster.node('n2').down = ['n3', 'n5']
     expect(told()).toEqual({ kind: 'degraded', why: 'nodes stand in for n2' })
     cluster.node('n2').down = ['n1', 'n3', 'n4', 'n5']
@@ -171,8 +171,8 @@ describe('what is not whole', () => {
     const [node] = new FakeCluster(5).nodes()
     if (node === undefined) throw new Error('no node')
     const told = (siblings: number) => {
-      const status = { ...statusOf(node.status), siblings }
-      return face({ ...node, status }).facts.find(({ name }) => name === 'siblings')
+      const status = { ...asDynamoStatus(node.status), siblings }
+      return dynamoStatusRow({ ...node, status }).facts.find(({ name }) => name === 'siblings')
     }
     expect([0, 1, 2].map(told)).toEqual([
       { name: 'siblings', value: '0' },
@@ -183,10 +183,10 @@ describe('what is not whole', () => {
 
   it('writes are no repairs, and nothing that moves is none', () => {
     const [node] = new FakeCluster(1).nodes()
-    const status = statusOf(node?.status ?? null)
+    const status = asDynamoStatus(node?.status ?? null)
     if (node === undefined || status === null) throw new Error('no node')
     const told = (repairs: typeof status.repairs) =>
-      face({ ...node, status: { ...status, repairs } })
+      dynamoStatusRow({ ...node, status: { ...status, repairs } })
         .facts.filter(({ name }) => name === 'moving' || name === 'repairs')
         .map(({ value }) => value)
     expect(told({ write: 3, replicate: 2 })).toEqual(['none', 'none'])
@@ -195,7 +195,7 @@ describe('what is not whole', () => {
 
   it('the status line counts hints, and maps if they differ', () => {
     const cluster = new FakeCluster(5)
-    expect(summarize(cluster.nodes())).toMatchObject({
+    expect(summarizeDynamoCluster(cluster.nodes())).toMatchObject({
       leader: null,
       term: null,
       facts: [{ name: 'hints', value: '0' }],
@@ -203,7 +203,7 @@ describe('what is not whole', () => {
     cluster.node('n1').down = ['n3']
     cluster.node('n2').hints.n3 = 2
     cluster.node('n5').history += ' +n6.1.n5'
-    expect(summarize(cluster.nodes()).facts).toEqual([
+    expect(summarizeDynamoCluster(cluster.nodes()).facts).toEqual([
       { name: 'hints', value: '2', warn: true },
       { name: 'maps', value: '2', warn: true },
     ])
@@ -211,7 +211,7 @@ describe('what is not whole', () => {
 
   it('the worst partition is the one of which some node reaches the fewest homes', () => {
     const cluster = new FakeCluster(5)
-    const worst = () => summarize(cluster.nodes(), cluster.settings).facts?.[0]
+    const worst = () => summarizeDynamoCluster(cluster.nodes(), cluster.settings).facts?.[0]
     expect(worst()).toEqual({ name: 'worst', value: 'ring partition 3/3 homes' })
     cluster.node('n3').state = 'dead'
     expect(worst()).toEqual({ name: 'worst', value: 'ring partition 2/3 homes', warn: true })
@@ -225,10 +225,10 @@ describe('what is not whole', () => {
   it('ten words at most, however many are away', () => {
     const cluster = new FakeCluster(30)
     for (const id of ['n1', 'n2']) cluster.node(id).down = cluster.all.slice(2, 20).map(({ id: away }) => away)
-    expect(summarize(cluster.nodes()).concern).toEqual({ kind: 'degraded', why: 'nodes stand in for n3 n4 and 16 more' })
+    expect(summarizeDynamoCluster(cluster.nodes()).concern).toEqual({ kind: 'degraded', why: 'nodes stand in for n3 n4 and 16 more' })
     for (const id of ['n1', 'n2']) cluster.node(id).down = []
     for (const { id } of cluster.all) cluster.node('n1').hints[id] = 7
-    const { concern } = summarize(cluster.nodes())
+    const { concern } = summarizeDynamoCluster(cluster.nodes())
     expect(concern.kind === 'degraded' && concern.why.split(' ').length).toBeLessThanOrEqual(10)
   })
 })
@@ -249,7 +249,7 @@ describe('events in words', () => {
   it('tell the story of a node that was away: stand-ins, hints, delivery, and what healed', () => {
     const cluster = new DynamoCluster({ settings: { 'anti-entropy': 'off', 'read-repair': 'off' } })
     const key = cluster.keyFor(['n1', 'n2', 'n3'])
-    const other = cluster.ring().preference(cluster.ring().partitionOf(key))[3]
+    const other = cluster.ring().preferenceListOf(cluster.ring().partitionOf(key))[3]
     cluster.kill('n2')
     cluster.eventually('n1 notices', () => {
       cluster.put('n1', key, 'eggs')

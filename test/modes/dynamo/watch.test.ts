@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { dynamo } from '../../../src/modes/dynamo/dynamo.ts'
 import type { DynamoStatus } from '../../../src/modes/dynamo/status.ts'
-import { DynamoWatch } from '../../../src/modes/dynamo/watch.ts'
+import { DynamoLiveInvariants } from '../../../src/modes/dynamo/watch.ts'
 import type { InvariantRow } from '../../../src/modes/face.ts'
 import type { NodeView, Settings } from '../../../src/modes/mode.ts'
 import { DynamoCluster } from './harness.ts'
@@ -28,15 +28,15 @@ const STATUS: DynamoStatus = {
   dropped: {},
   counters: {},
 }
-const SETTINGS: Settings = Object.fromEntries(dynamo.settings.map(({ name, fallback }) => [name, fallback]))
+const SETTINGS: Settings = Object.fromEntries(dynamo.settings.map(({ name, defaultValue: fallback }) => [name, fallback]))
 
 function view(id: string, more: Partial<DynamoStatus> = {}): NodeView {
   return { id, state: 'live', status: { ...STATUS, id, ...more }, statusAgeMs: 0 }
 }
 
 function rowsAfter(...looks: readonly (readonly NodeView[])[]): ReadonlyMap<string, InvariantRow> {
-  const watch = new DynamoWatch()
-  for (const nodes of looks) watch.look(nodes)
+  const watch = new DynamoLiveInvariants()
+  for (const nodes of looks) watch.checkStatuses(nodes)
   return new Map(watch.rows().map((row) => [row.name, row]))
 }
 
@@ -86,10 +86,10 @@ describe('rules', () => {
 describe('on a cluster', () => {
   const redOn = (bug: string): readonly (readonly [string, string])[] => {
     const cluster = new DynamoCluster({ nodes: 5, bug })
-    const watch = new DynamoWatch()
+    const watch = new DynamoLiveInvariants()
     for (let look = 0; look < 4; look++) {
       cluster.run(250)
-      watch.look(cluster.ids.map((id): NodeView => ({ id, state: 'live', status: cluster.status(id), statusAgeMs: 0 })))
+      watch.checkStatuses(cluster.ids.map((id): NodeView => ({ id, state: 'live', status: cluster.status(id), statusAgeMs: 0 })))
     }
     return watch.rows().flatMap(({ name, holds, why }) => (holds === false ? [[name, why] as const] : []))
   }
@@ -103,7 +103,7 @@ describe('on a cluster', () => {
 })
 
 describe('a row', () => {
-  const roleOf = (more: Partial<DynamoStatus>): string | null | undefined => dynamo.face?.(view('n1', more), [], SETTINGS).role
+  const roleOf = (more: Partial<DynamoStatus>): string | null | undefined => dynamo.statusRow?.(view('n1', more), [], SETTINGS).role
 
   test('says what a node is to the ring, from its own word', () => {
     expect(roleOf({})).toBe('member')
@@ -112,16 +112,16 @@ describe('a row', () => {
     expect(roleOf({ isMember: false, outgoing: 2 })).toBe('leaving')
     expect(roleOf({ isMember: false, keys: 0 })).toBe('left')
     expect(roleOf({ isMember: false, keys: 0, history: '' })).toBe('outside')
-    expect(dynamo.face?.({ ...view('n1'), state: 'asleep' }, [], SETTINGS)).toMatchObject({ role: null, weight: 'none' })
-    expect(dynamo.face?.({ id: 'b0', state: 'live', status: { role: 'balancer' }, statusAgeMs: 0 }, [], SETTINGS)).toMatchObject({
+    expect(dynamo.statusRow?.({ ...view('n1'), state: 'asleep' }, [], SETTINGS)).toMatchObject({ role: null, weight: 'none' })
+    expect(dynamo.statusRow?.({ id: 'b0', state: 'live', status: { role: 'balancer' }, statusAgeMs: 0 }, [], SETTINGS)).toMatchObject({
       role: 'balancer',
       facts: [],
     })
   })
 
   test('has the same columns whether the node speaks or not', () => {
-    const silent = dynamo.face?.({ id: 'n1', state: 'dead', status: null, statusAgeMs: Number.POSITIVE_INFINITY }, [], SETTINGS)
-    const speaking = dynamo.face?.(view('n1', { hints: { n2: 1, n3: 2 } }), [], SETTINGS)
+    const silent = dynamo.statusRow?.({ id: 'n1', state: 'dead', status: null, statusAgeMs: Number.POSITIVE_INFINITY }, [], SETTINGS)
+    const speaking = dynamo.statusRow?.(view('n1', { hints: { n2: 1, n3: 2 } }), [], SETTINGS)
     expect(silent?.facts.map(({ name }) => name)).toEqual(speaking?.facts.map(({ name }) => name))
     expect(speaking?.facts.find(({ name }) => name === 'hints')).toEqual({ name: 'hints', value: '3', warn: true })
     expect(speaking?.facts.find(({ name }) => name === 'repairs')).toMatchObject({ value: 'hint 2' })
@@ -130,9 +130,9 @@ describe('a row', () => {
 
 test("the ring has an owner for each partition, each member its share; it is nobody's when nobody speaks", () => {
   const settings = { ...SETTINGS, strategy: '3', partitions: '64' }
-  const ring = dynamo.ring?.([view('n1'), view('n2'), view('n3')], settings)
+  const ring = dynamo.ringLayout?.([view('n1'), view('n2'), view('n3')], settings)
   expect(ring?.nodes).toEqual(['n1', 'n2', 'n3'])
   expect(ring?.owners).toHaveLength(64)
   for (const node of [0, 1, 2]) expect(ring?.owners.filter((owner) => owner === node).length).toBeGreaterThanOrEqual(21)
-  expect(dynamo.ring?.([{ ...view('n1'), state: 'dead' }], settings)).toBeNull()
+  expect(dynamo.ringLayout?.([{ ...view('n1'), state: 'dead' }], settings)).toBeNull()
 })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { House } from '../../../src/modes/dynamo/house.ts'
-import { EMPTY } from '../../../src/modes/dynamo/versions/copy.ts'
+import type { NodeContext } from '../../../src/modes/dynamo/house.ts'
+import { EMPTY_COPY } from '../../../src/modes/dynamo/versions/copy.ts'
 import { WriteBuffer } from '../../../src/modes/dynamo/write-buffer.ts'
 import { Timers } from '../../../src/modes/timers.ts'
 
@@ -11,13 +11,13 @@ describe('the write buffer', () => {
     const timers = new Timers()
     const written: string[] = []
     const house = { options: { flushUs: FLUSH_US }, after: (us: number, run: () => void) => timers.after(us, run) }
-    const buffer = new WriteBuffer(house as unknown as House, (key) => written.push(key))
-    buffer.add('forgotten', EMPTY)
-    buffer.forget('forgotten')
+    const buffer = new WriteBuffer(house as unknown as NodeContext, (key) => written.push(key))
+    buffer.add('forgotten', EMPTY_COPY)
+    buffer.delete('forgotten')
     buffer.flush()
     timers.nowUs = 2 * FLUSH_US
     timers.runDue()
-    buffer.add('kept', EMPTY)
+    buffer.add('kept', EMPTY_COPY)
     timers.nowUs += FLUSH_US
     timers.runDue()
     expect(written).toEqual(['kept'])

@@ -1,8 +1,8 @@
 /** Servers that are full, broken, slow or dead, and a balancer that is itself the limit. In virtual time. */
 import { expect, test } from 'vitest'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import type { BalancerStatus } from '../../../src/modes/jobs/balancer.ts'
-import type { ServerStatus } from '../../../src/modes/jobs/server.ts'
+import type { JobServerStatus } from '../../../src/modes/jobs/server.ts'
 import type { Settings } from '../../../src/modes/mode.ts'
 import { Stage } from './stage.ts'
 
@@ -13,7 +13,7 @@ test('a server takes as many as may wait, and refuses the next one', () => {
   expect(stage.answers.map(({ outcome, code, why }) => [outcome, code, why])).toEqual(
     Array(2).fill(['fail', 'overloaded', '2 jobs wait at n1 already']),
   )
-  expect(stage.status<ServerStatus>('n1')).toMatchObject({ running: 1, waiting: 2, refused: 2 })
+  expect(stage.status<JobServerStatus>('n1')).toMatchObject({ running: 1, waiting: 2, refused: 2 })
   stage.run(60)
   expect(stage.answers.filter(({ outcome }) => outcome === 'ok').map(({ facts }) => facts)).toEqual([
     { waited: 0, worked: 20 },
@@ -50,7 +50,7 @@ test('clients go to another balancer when theirs is silent', () => {
 function play(settings: Settings, perSecond: number, jobs: number): Stage {
   const clients = ['c0', 'c1']
   const stage = new Stage(4, { work: '20ms', vary: 'on', ...settings }, clients)
-  const random = seeded('arrivals')
+  const random = seededRandom('arrivals')
   let atUs = 0
   for (let i = 0; i < jobs; i++) {
     atUs += (-Math.log(1 - random.next()) * 1_000_000) / perSecond

@@ -1,12 +1,12 @@
 /** How balancers share jobs: the orders that the notes have, and which policy waits less than which. All in virtual time. */
 import { expect, test } from 'vitest'
-import { seeded } from '../../../src/machine/random.ts'
-import { fullTurn } from '../../../src/modes/jobs/policies.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import { weightedSchedule } from '../../../src/modes/jobs/policies.ts'
 import { Stage } from './stage.ts'
 
 test('weights are spread in blocks, as the notes have it, or smoothly, as nginx has it', () => {
   const letters = (weights: readonly number[], order: 'blocks' | 'smooth'): string =>
-    fullTurn(weights, order)
+    weightedSchedule(weights, order)
       .map((place) => 'abc'[place])
       .join(' ')
   expect(letters([3, 1], 'blocks')).toBe('a a a b')
@@ -34,7 +34,7 @@ test('in turn, weighted, and past a server that is busy', () => {
 function meanTime(load: number, settings: Readonly<Record<string, string>>, clients = 1, capacity = 4, servers = 4): number {
   const ids = Array.from({ length: clients }, (_, i) => `c${i}`)
   const stage = new Stage(servers, { work: '20ms', vary: 'on', queue: '10000', silence: '60s', ...settings }, ids)
-  const random = seeded('arrivals')
+  const random = seededRandom('arrivals')
   let atUs = 0
   for (let i = 0; i < JOBS; i++) {
     atUs += (-Math.log(1 - random.next()) * 20_000) / (capacity * load)

@@ -2,7 +2,7 @@
 import type { EndpointId, Machine, OperationResult, Output } from '../../../src/machine/contract.ts'
 import { EventHeap } from '../../../src/machine/heap.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { jobs } from '../../../src/modes/jobs/jobs.ts'
 import type { Settings } from '../../../src/modes/mode.ts'
 
@@ -26,12 +26,12 @@ export class Stage {
     const nodes = nodeIds(servers)
     const helpers = jobs.helpers?.(settings) ?? []
     const common = { settings, bug: 'none' }
-    for (const id of nodes) this.#start(id, jobs.createNode({ ...common, id, members: nodes, random: seeded(`${seed}/${id}`) }))
+    for (const id of nodes) this.#start(id, jobs.createNode({ ...common, id, members: nodes, random: seededRandom(`${seed}/${id}`) }))
     for (const id of helpers) {
-      const machine = jobs.createHelper?.({ ...common, id, nodes, helpers, random: seeded(`${seed}/${id}`) })
+      const machine = jobs.createHelper?.({ ...common, id, nodes, helpers, random: seededRandom(`${seed}/${id}`) })
       if (machine !== undefined) this.#start(id, machine)
     }
-    for (const id of clients) this.#start(id, jobs.createClient({ id, nodes, settings, random: seeded(`${seed}/${id}`) }))
+    for (const id of clients) this.#start(id, jobs.createClient({ id, nodes, settings, random: seededRandom(`${seed}/${id}`) }))
   }
 
   /** A job of so many milliseconds, or as long as the settings say. */

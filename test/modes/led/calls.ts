@@ -1,44 +1,44 @@
 /** Five clients that ask one server over a network that loses messages, in virtual time, and the history of what they were told. */
 import { checkers } from '../../../src/check/registry.ts'
 import { completionEvent, invokeEvent } from '../../../src/history/entries.ts'
-import { Processes } from '../../../src/history/processes.ts'
-import type { HistoryEvent, Request } from '../../../src/history/types.ts'
+import { ProcessNumbering } from '../../../src/history/processes.ts'
+import type { HistoryEvent, OperationRequest } from '../../../src/history/types.ts'
 import type { OperationResult } from '../../../src/machine/contract.ts'
 import { SECOND } from '../../../src/machine/time.ts'
 import type { Mode } from '../../../src/modes/mode.ts'
 import { raft } from '../../../src/modes/raft/raft.ts'
 import { sharded } from '../../../src/modes/sharded/sharded.ts'
-import { CLIENTS, calmWorld } from '../../../src/sim/directed/calm-world.ts'
-import { plainMonitor } from '../../../src/sim/monitor.ts'
-import { CALM, type NetworkProfile } from '../../../src/sim/network.ts'
+import { CLIENTS, createFaultFreeWorld } from '../../../src/sim/directed/calm-world.ts'
+import { createNoopChecker } from '../../../src/sim/monitor.ts'
+import { FAULT_FREE_NETWORK, type NetworkProfile } from '../../../src/sim/network.ts'
 import type { World } from '../../../src/sim/world.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
 /** One message in five, in each direction. */
-export const LOSSY = { ...CALM, loss: 0.2 }
+export const LOSSY = { ...FAULT_FREE_NETWORK, loss: 0.2 }
 
 export class Calls {
   readonly results: OperationResult[] = []
   readonly #history: HistoryEvent[] = []
-  readonly #processes = new Processes()
-  readonly #asked = new Map<string, { readonly request: Request; readonly process: number }>()
+  readonly #processes = new ProcessNumbering()
+  readonly #asked = new Map<string, { readonly request: OperationRequest; readonly process: number }>()
   readonly #world: World
 
   /** The network gets lossy once everybody has a session and knows whom to ask. */
   constructor(rpc: string, { mode = raft, network = LOSSY }: { readonly mode?: Mode; readonly network?: NetworkProfile } = {}) {
-    this.#world = calmWorld({
+    this.#world = createFaultFreeWorld({
       mode,
       seed: 1,
       bug: 'none',
       nodes: ['n1'],
       settings: { rpc, ...(mode === sharded && { replicas: '1', groups: '1' }) },
-      monitor: () => ({ ...plainMonitor(), watchesStatus: false }),
+      createChecker: () => ({ ...createNoopChecker(), needsStatus: false }),
       onResult: (client, result) => this.#ended(client, result),
     })
     this.#world.runUntil(SECOND)
     this.all('add', 'n', '0')
     this.results.length = 0
-    this.#world.network.shape(network)
+    this.#world.network.setProfile(network)
   }
 
   /** Every client asks, and all are answered, or give up. */
@@ -47,7 +47,7 @@ export class Calls {
     this.#untilAnswered()
   }
 
-  one(client: string, f: string, key: string, value: Request['value']): OperationResult {
+  one(client: string, f: string, key: string, value: OperationRequest['value']): OperationResult {
     this.#ask(client, f, key, value, 50 * SECOND)
     this.#untilAnswered()
     return this.results.at(-1) as OperationResult
@@ -55,7 +55,7 @@ export class Calls {
 
   /** What is there in the end, read over a network that loses nothing. */
   read(key: string): string | null {
-    this.#world.network.shape(CALM)
+    this.#world.network.setProfile(FAULT_FREE_NETWORK)
     this.#world.runUntil(this.#world.now() + SECOND)
     return this.one('c1', 'get', key, null).value ?? null
   }
@@ -74,7 +74,7 @@ export class Calls {
     return this.#history.length + 1
   }
 
-  #ask(client: string, f: string, key: string, value: Request['value'], timeoutUs: number): void {
+  #ask(client: string, f: string, key: string, value: OperationRequest['value'], timeoutUs: number): void {
     const request = { f, key, value, timeoutMs: timeoutUs / 1_000 }
     const process = this.#processes.begin(client, this.#moment)
     this.#asked.set(client, { request, process })

@@ -1,14 +1,20 @@
 import { describe, expect, test } from 'vitest'
-import { compute, isDecimal } from '../../../src/machine/decimal.ts'
-import { Store } from '../../../src/modes/led/store.ts'
-import { tooLarge, utf8Length } from '../../../src/modes/limits.ts'
+import { computeDecimal, isDecimal } from '../../../src/machine/decimal.ts'
+import { ReplicatedStore } from '../../../src/modes/led/store.ts'
+import { isTooLarge, utf8Length } from '../../../src/modes/limits.ts'
 
-function run(store: Store, serial: number, f: string, value: string | readonly [string | null, string | null] | null, session = 1) {
+function run(
+  store: ReplicatedStore,
+  serial: number,
+  f: string,
+  value: string | readonly [string | null, string | null] | null,
+  session = 1,
+) {
   return store.apply(100 + serial, { kind: 'write', client: 'c1', session, serial, f, key: 'k', value }).result
 }
 
-function opened(limit = 8): Store {
-  const store = new Store(limit, 'none')
+function opened(limit = 8): ReplicatedStore {
+  const store = new ReplicatedStore(limit, 'none')
   store.apply(1, { kind: 'open', client: 'c1' })
   return store
 }
@@ -71,7 +77,7 @@ describe('decimals', () => {
     ['99999999999999999999', 'add', '1', '100000000000000000000'],
     ['100', 'mul', '1.05', '105'],
   ] as const)('%s %s %s is %s', (left, operator, right, result) => {
-    expect(compute(left, operator, right)).toBe(result)
+    expect(computeDecimal(left, operator, right)).toBe(result)
   })
 
   test.each(['', ' 1', '1e3', 'Infinity', '0x10', '1.', '.5', '1,5', '9'.repeat(401)])('%j is not one', (text) => {
@@ -96,7 +102,7 @@ describe('sessions (dissertation §6.3)', () => {
   })
 
   test('with no-sessions every copy is applied', () => {
-    const store = new Store(8, 'no-sessions')
+    const store = new ReplicatedStore(8, 'no-sessions')
     store.apply(1, { kind: 'open', client: 'c1' })
     run(store, 1, 'add', '5')
     expect(run(store, 1, 'add', '5')).toMatchObject({ value: '10' })
@@ -144,15 +150,15 @@ describe('sessions (dissertation §6.3)', () => {
 describe('limits', () => {
   test('count bytes of UTF-8, not characters', () => {
     expect(utf8Length('aä€😀')).toBe(1 + 2 + 3 + 4)
-    expect(tooLarge('k'.repeat(256), null)).toBe(false)
-    expect(tooLarge('ä'.repeat(129), null)).toBe(true)
-    expect(tooLarge('k', 'v'.repeat(65_536))).toBe(false)
-    expect(tooLarge('k', [null, 'v'.repeat(65_537)])).toBe(true)
+    expect(isTooLarge('k'.repeat(256), null)).toBe(false)
+    expect(isTooLarge('ä'.repeat(129), null)).toBe(true)
+    expect(isTooLarge('k', 'v'.repeat(65_536))).toBe(false)
+    expect(isTooLarge('k', [null, 'v'.repeat(65_537)])).toBe(true)
   })
 })
 
 test('the hash of the sessions is the one that snapshots of earlier versions hold', () => {
-  const store = new Store(2, 'none')
+  const store = new ReplicatedStore(2, 'none')
   store.apply(1, { kind: 'open', client: 'c1', request: 'a' })
   store.apply(2, { kind: 'open', client: 'c2', request: 'b' })
   run(store, 1, 'put', 'é')

@@ -1,39 +1,39 @@
 /** A job ends with the right result, or fails with the reason, whatever its coordinators forget. In virtual time. */
 import { expect, test } from 'vitest'
 import type { EndpointId, Message } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { SECOND } from '../../../src/machine/time.ts'
-import type { Keeper } from '../../../src/modes/council/decider.ts'
-import { Founding, type Loss } from '../../../src/modes/council/founding.ts'
+import type { ControllerHost } from '../../../src/modes/council/decider.ts'
+import { type DiskLossNotice, Rebootstrap } from '../../../src/modes/council/founding.ts'
 import { jobs } from '../../../src/modes/jobs/jobs.ts'
-import { LiveOptions } from '../../../src/modes/jobs/settings.ts'
-import { Coordinator } from '../../../src/modes/mapreduce/coordinator.ts'
+import { LiveJobsOptions } from '../../../src/modes/jobs/settings.ts'
+import { MapReduceCoordinator } from '../../../src/modes/mapreduce/coordinator.ts'
 import { coordinatorIds } from '../../../src/modes/mapreduce/coordinator-ids.ts'
-import { Request } from '../../../src/modes/mapreduce/request.ts'
-import { readCoordinator } from '../../../src/modes/mapreduce/status.ts'
-import { type Hands, Worker } from '../../../src/modes/mapreduce/worker.ts'
+import { JobSubmission } from '../../../src/modes/mapreduce/request.ts'
+import { asCoordinatorStatus } from '../../../src/modes/mapreduce/status.ts'
+import { MapReduceWorker, type TaskExecutor } from '../../../src/modes/mapreduce/worker.ts'
 import { Timers } from '../../../src/modes/timers.ts'
-import { Scene } from '../../../src/sim/directed/scene.ts'
-import { TasksMonitor } from '../../../src/sim/tasks-invariants.ts'
+import { DirectedCluster } from '../../../src/sim/directed/scene.ts'
+import { MapReduceInvariantChecker } from '../../../src/sim/tasks-invariants.ts'
 
 const TERMS = { request: 'r1', functions: 'count', reducers: 1, combine: false, files: null, out: null }
 const SPEC = { ...TERMS, lines: ['a'] }
 
 function wipedDuringJob(coordinator: 'one' | 'raft', wiped: readonly EndpointId[], tasksDone: number) {
-  const monitor = () => new TasksMonitor(coordinatorIds(coordinator), true)
+  const monitor = () => new MapReduceInvariantChecker(coordinatorIds(coordinator), true)
   const settings = { coordinator, work: '100ms,200ms,300ms' }
-  const scene = new Scene({ mode: jobs, seed: 1, bug: 'none', nodes: ['n1', 'n2', 'n3'], settings, monitor })
+  const scene = new DirectedCluster({ mode: jobs, seed: 1, bug: 'none', nodes: ['n1', 'n2', 'n3'], settings, createChecker: monitor })
   const { world } = scene
-  const job = scene.begin('c1', 'job', 'count', 'usual', { options: { lines: 'aba abc cd' }, timeoutMs: 600_000 })
-  const done = () => world.helpers.map((one) => readCoordinator(one.inspect({ what: 'status' }))?.tasks.filter(({ isDone }) => isDone))
+  const job = scene.send('c1', 'job', 'count', 'usual', { options: { lines: 'aba abc cd' }, timeoutMs: 600_000 })
+  const done = () => world.helpers.map((one) => asCoordinatorStatus(one.inspect({ what: 'status' }))?.tasks.filter(({ isDone }) => isDone))
   scene.until('enough tasks were done', () => done().some((tasks) => (tasks?.length ?? 0) >= tasksDone))
   for (const helper of world.helpers.filter(({ id }) => wiped.includes(id))) {
     world.crash(helper, false)
     world.wipe(helper)
     world.restart(helper)
   }
-  world.runUntil(world.now() + 10 * SECOND, () => scene.answered(job))
-  return scene.answer(job)
+  world.runUntil(world.now() + 10 * SECOND, () => scene.hasResult(job))
+  return scene.resultOf(job)
 }
 
 test.each([1, 2, 3, 4, 5])('a job is done again if the task table is lost after %i of 5 tasks', (tasksDone) => {
@@ -53,7 +53,7 @@ test('a job fails with the remedy if two of three coordinators lost their disks'
 
 test('a failure after the job was started again says so', () => {
   const results: unknown[] = []
-  const request = new Request({
+  const request = new JobSubmission({
     ...{ spec: SPEC, coordinators: ['q0'], timers: new Timers(), silenceUs: () => SECOND },
     ...{ send: () => undefined, end: (result: unknown) => results.push(result) },
   })
@@ -66,9 +66,21 @@ test('a failure after the job was started again says so', () => {
 test('late orders do not make a worker delete the files of the running job', () => {
   const forgotten: string[] = []
   const nothing = (): void => undefined
-  const hands: Hands = { run: () => nothing, read: nothing, take: nothing, forget: ({ request }) => void forgotten.push(request) }
+  const hands: TaskExecutor = {
+    run: () => nothing,
+    readChunk: nothing,
+    storeChunk: nothing,
+    discardJob: ({ request }) => void forgotten.push(request),
+  }
   const timers = new Timers()
-  const worker = new Worker({ id: 'n1', coordinators: ['q0'], timers, silenceUs: () => SECOND, handsFor: () => hands, send: nothing })
+  const worker = new MapReduceWorker({
+    id: 'n1',
+    coordinators: ['q0'],
+    timers,
+    silenceUs: () => SECOND,
+    executorFor: () => hands,
+    send: nothing,
+  })
   const order = (execution: string | null, retired: string | null): string | null => {
     worker.receive('q0', { type: 'orders', terms: execution && { ...TERMS, request: execution }, tasks: [], over: [], retired })
     return worker.status.execution
@@ -80,16 +92,16 @@ test('late orders do not make a worker delete the files of the running job', () 
 /** A coordinator with one worker, and the log of what it keeps and tells. */
 function alone() {
   const log: (Message & Record<string, unknown>)[] = []
-  const keeper: Keeper = {
-    ...{ isSafe: true, emit: () => undefined, keep: () => void log.push({ type: 'kept' }) },
-    tell: (_to, message, asDecider) => void log.push({ ...message, asDecider }),
+  const keeper: ControllerHost = {
+    ...{ isDurable: true, emit: () => undefined, persist: () => void log.push({ type: 'kept' }) },
+    sendWhenDurable: (_to, message, asDecider) => void log.push({ ...message, asDecider }),
   }
-  const coordinator = new Coordinator({ nodes: ['n1'], bug: 'none', random: seeded('q0') }, keeper, new LiveOptions({}))
-  coordinator.begin(null, false)
+  const coordinator = new MapReduceCoordinator({ nodes: ['n1'], bug: 'none', random: seededRandom('q0') }, keeper, new LiveJobsOptions({}))
+  coordinator.activate(null, false)
   let nowUs = 0
   const step = (from: EndpointId, message: unknown, afterUs = 1): typeof log => {
     nowUs += afterUs
-    coordinator.at(nowUs)
+    coordinator.setTime(nowUs)
     coordinator.receive(from, message)
     coordinator.decide()
     return log.splice(0)
@@ -144,17 +156,17 @@ test('a coordinator that was paused does not blame its workers for the silence',
 })
 
 test('a coordinator that founded a new group and restarted still lets the others join it', () => {
-  const [restarted, waiting] = [new Founding('q0', ['q0', 'q1']), new Founding('q1', ['q0', 'q1'])]
-  const loss = waiting.words(2) as Loss
-  expect(restarted.answer('q1', loss, false)).toBeNull()
-  expect(waiting.hear('q0', restarted.answer('q1', loss, true) as Loss, 2)).toBe(true)
+  const [restarted, waiting] = [new Rebootstrap('q0', ['q0', 'q1']), new Rebootstrap('q1', ['q0', 'q1'])]
+  const loss = waiting.notice(2) as DiskLossNotice
+  expect(restarted.replyTo('q1', loss, false)).toBeNull()
+  expect(waiting.receive('q0', restarted.replyTo('q1', loss, true) as DiskLossNotice, 2)).toBe(true)
 })
 
-function runJob(settings: Readonly<Record<string, string>>, prepare: (scene: Scene) => void = () => undefined) {
-  const monitor = () => new TasksMonitor(['q0'], settings.backups !== 'off')
-  const scene = new Scene({ mode: jobs, seed: 1, bug: 'none', nodes: ['n1', 'n2', 'n3'], settings, monitor })
+function runJob(settings: Readonly<Record<string, string>>, prepare: (scene: DirectedCluster) => void = () => undefined) {
+  const monitor = () => new MapReduceInvariantChecker(['q0'], settings.backups !== 'off')
+  const scene = new DirectedCluster({ mode: jobs, seed: 1, bug: 'none', nodes: ['n1', 'n2', 'n3'], settings, createChecker: monitor })
   prepare(scene)
-  const { value, facts } = scene.ask('c1', 'job', 'count', 'usual', { options: { lines: 'aba abc cd', reducers: '1' } })
+  const { value, facts } = scene.sendAndWait('c1', 'job', 'count', 'usual', { options: { lines: 'aba abc cd', reducers: '1' } })
   return { value, runs: facts?.runs, tookUs: scene.world.now() }
 }
 

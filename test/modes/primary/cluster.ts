@@ -1,15 +1,15 @@
 /** Servers, their monitor and clients in virtual time, with the verbs that a test wants. A broken rule of the mode throws. */
 import type { EndpointId } from '../../../src/machine/contract.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import type { ServerStatus } from '../../../src/modes/primary/inspect.ts'
+import type { PrimaryNodeStatus } from '../../../src/modes/primary/inspect.ts'
 import { monitorIds } from '../../../src/modes/primary/monitor-ids.ts'
 import { primary } from '../../../src/modes/primary/primary.ts'
-import { readOptions } from '../../../src/modes/primary/settings.ts'
-import { readStatus } from '../../../src/modes/primary/view.ts'
-import { type How, Scene } from '../../../src/sim/directed/scene.ts'
-import type { Endpoint } from '../../../src/sim/endpoint.ts'
-import { CALM } from '../../../src/sim/network.ts'
-import { PrimaryMonitor } from '../../../src/sim/primary-invariants.ts'
+import { parsePrimaryOptions } from '../../../src/modes/primary/settings.ts'
+import { asPrimaryNodeStatus } from '../../../src/modes/primary/view.ts'
+import { DirectedCluster, type DirectedRequestOptions } from '../../../src/sim/directed/scene.ts'
+import type { SimEndpoint } from '../../../src/sim/endpoint.ts'
+import { FAULT_FREE_NETWORK } from '../../../src/sim/network.ts'
+import { PrimaryInvariantChecker } from '../../../src/sim/primary-invariants.ts'
 
 interface Given {
   readonly nodes?: number
@@ -18,7 +18,7 @@ interface Given {
   readonly settings?: Readonly<Record<string, string>>
 }
 
-export class Cluster extends Scene {
+export class Cluster extends DirectedCluster {
   constructor({ nodes = 3, seed = 1, bug = 'none', settings = {} }: Given = {}) {
     super({
       mode: primary,
@@ -26,14 +26,14 @@ export class Cluster extends Scene {
       bug,
       nodes: nodeIds(nodes),
       settings,
-      monitor: (ids) => new PrimaryMonitor(ids, monitorIds(settings), readOptions(settings).replication === 'sync'),
+      createChecker: (ids) => new PrimaryInvariantChecker(ids, monitorIds(settings), parsePrimaryOptions(settings).replication === 'sync'),
     })
   }
 
   // -- clients
 
-  get(key: string, how: How = {}): string | null | undefined {
-    return this.ask('c5', 'get', key, null, how).value
+  get(key: string, how: DirectedRequestOptions = {}): string | null | undefined {
+    return this.sendAndWait('c5', 'get', key, null, how).value
   }
 
   /** The longest time that an operation took. Those of one client come one after the other. */
@@ -48,19 +48,20 @@ export class Cluster extends Scene {
 
   // -- servers
 
-  server(id: EndpointId): Endpoint {
+  server(id: EndpointId): SimEndpoint {
     const found = [...this.world.nodes, ...this.world.helpers].find((one) => one.id === id)
     if (found === undefined) throw new Error(`there is no ${id}`)
     return found
   }
 
-  status(id: EndpointId): ServerStatus | null {
-    return readStatus(this.server(id).inspect({ what: 'status' }))
+  status(id: EndpointId): PrimaryNodeStatus | null {
+    return asPrimaryNodeStatus(this.server(id).inspect({ what: 'status' }))
   }
 
   /** The one that serves now; it is waited for. */
   primary(): EndpointId {
-    const find = (): Endpoint | undefined => this.world.nodes.find((node) => node.state === 'up' && this.status(node.id)?.serves === true)
+    const find = (): SimEndpoint | undefined =>
+      this.world.nodes.find((node) => node.state === 'up' && this.status(node.id)?.serves === true)
     this.until('a primary serves', () => find() !== undefined)
     return find()?.id ?? ''
   }
@@ -77,7 +78,7 @@ export class Cluster extends Scene {
       return map?.backups.length === backups && behind === false
     })
     // The monitor hears it with the next ping.
-    this.pass(300)
+    this.advance(300)
   }
 
   kill(id: EndpointId): void {
@@ -90,6 +91,6 @@ export class Cluster extends Scene {
 
   /** One datagram of five is lost. */
   loseSome(): void {
-    this.world.network.shape({ ...CALM, loss: 0.2 })
+    this.world.network.setProfile({ ...FAULT_FREE_NETWORK, loss: 0.2 })
   }
 }

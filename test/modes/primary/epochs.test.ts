@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type Random, seeded } from '../../../src/machine/random.ts'
-import { Epochs } from '../../../src/modes/primary/epochs.ts'
+import { type Random, seededRandom } from '../../../src/machine/random.ts'
+import { EpochHistory } from '../../../src/modes/primary/epochs.ts'
 
 /** A log as the epoch of each entry. */
 function grow(log: readonly number[], random: Random, epochs: () => number): readonly number[] {
@@ -12,14 +12,14 @@ function grow(log: readonly number[], random: Random, epochs: () => number): rea
   return more
 }
 
-function epochsOf(log: readonly number[]): Epochs {
-  const epochs = new Epochs()
+function epochsOf(log: readonly number[]): EpochHistory {
+  const epochs = new EpochHistory()
   for (const [i, epoch] of log.entries()) epochs.append(epoch, i + 1)
   return epochs
 }
 
 test('two logs share what they had before they parted, whatever each wrote since', () => {
-  const random = seeded('epochs')
+  const random = seededRandom('epochs')
   for (let run = 0; run < 500; run++) {
     let epoch = 0
     // Each epoch has one writer, so no two logs get entries of the same one after they parted.
@@ -27,8 +27,8 @@ test('two logs share what they had before they parted, whatever each wrote since
     const before = grow([], random, next)
     const [one, other] = [grow(before, random, next), grow(before, random, next)]
     const [a, b] = [epochsOf(one), epochsOf(other)]
-    expect(a.sharedWith(one.length, b, other.length)).toBe(before.length)
-    expect(b.sharedWith(other.length, a, one.length)).toBe(before.length)
+    expect(a.commonPrefixLength(one.length, b, other.length)).toBe(before.length)
+    expect(b.commonPrefixLength(other.length, a, one.length)).toBe(before.length)
     expect(one.map((_, i) => a.at(i + 1))).toEqual(one)
   }
 })

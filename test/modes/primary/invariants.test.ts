@@ -1,23 +1,23 @@
 /** Each step-by-step rule of the simulator trips on a server status that breaks it. */
 import { expect, test } from 'vitest'
 import { emptyOutput } from '../../../src/machine/contract.ts'
-import type { ServerStatus } from '../../../src/modes/primary/inspect.ts'
-import { PrimaryMonitor } from '../../../src/sim/primary-invariants.ts'
+import type { PrimaryNodeStatus } from '../../../src/modes/primary/inspect.ts'
+import { PrimaryInvariantChecker } from '../../../src/sim/primary-invariants.ts'
 import { Cluster } from './cluster.ts'
 
 const cluster = new Cluster({ nodes: 2 })
-cluster.ask('c1', 'put', 'city', 'Oslo')
-const [n1, n2] = ['n1', 'n2'].map((id) => cluster.status(id)) as [ServerStatus, ServerStatus]
+cluster.sendAndWait('c1', 'put', 'city', 'Oslo')
+const [n1, n2] = ['n1', 'n2'].map((id) => cluster.status(id)) as [PrimaryNodeStatus, PrimaryNodeStatus]
 const input = { nowUs: 0, wallMs: 0, inputs: [{ kind: 'stored', stream: 'log', upTo: 1 }] } as const
 const successor = { ...n1, epoch: 9, map: { ...n1.map, epoch: 9, primary: 'n2', backups: [] } }
 
-type Step = readonly [node: string, status: ServerStatus | 'crash']
+type Step = readonly [node: string, status: PrimaryNodeStatus | 'crash']
 
-function play(steps: readonly Step[]): PrimaryMonitor {
-  const rules = new PrimaryMonitor(['n1', 'n2'])
+function play(steps: readonly Step[]): PrimaryInvariantChecker {
+  const rules = new PrimaryInvariantChecker(['n1', 'n2'])
   for (const [node, status] of [['n2', n2], ['n1', n1], ...steps] as const) {
-    if (status === 'crash') rules.crashed(node)
-    else rules.stepped({ node, input, output: emptyOutput(), status })
+    if (status === 'crash') rules.onCrash(node)
+    else rules.onStep({ node, input, output: emptyOutput(), status })
   }
   return rules
 }
@@ -58,7 +58,7 @@ test('candidates are whole', () => {
   const rules = play([['n3', { ...n2, last: 1, durable: 1 }]])
   const decides = (whole: readonly string[]): void => {
     rules.attach(() => ({ role: 'monitor', epoch: n1.epoch, isSafe: true, whole, waitsFor: null }))
-    rules.helperStepped({ node: 'v0', input, output: emptyOutput(), status: null })
+    rules.onHelperStep({ node: 'v0', input, output: emptyOutput(), status: null })
   }
   decides(['n1', 'n2'])
   expect(() => decides(['n1', 'n3'])).toThrow(expect.objectContaining({ invariant: 'candidates are whole' }))
@@ -67,5 +67,5 @@ test('candidates are whole', () => {
 test.each([true, false])('a disk may be wiped only if the monitor has stored who else has every write: %s', (isSafe) => {
   const rules = play([])
   rules.attach(() => ({ role: 'monitor', epoch: n1.epoch, isSafe, whole: ['n1', 'n2'], quiet: [], waitsFor: null }))
-  expect(rules.mayLose('n1')).toBe(isSafe)
+  expect(rules.canLoseDisk('n1')).toBe(isSafe)
 })

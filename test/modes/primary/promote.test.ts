@@ -1,13 +1,13 @@
 /** Each answer of promote is true, and a refusal names the command that helps. So does the dead end that recover reports. */
 import { expect, test } from 'vitest'
-import { councilDeadEnd } from '../../../src/modes/council/dead-end.ts'
+import { controllerDeadEnd } from '../../../src/modes/council/dead-end.ts'
 import type { NodeView } from '../../../src/modes/mode.ts'
 import { deadEnd } from '../../../src/modes/primary/view.ts'
 import { Cluster } from './cluster.ts'
 
 function written(settings: Readonly<Record<string, string>> = {}): Cluster {
   const cluster = new Cluster({ settings })
-  cluster.ask('c1', 'put', 'city', 'Oslo')
+  cluster.sendAndWait('c1', 'put', 'city', 'Oslo')
   cluster.untilWhole(2)
   return cluster
 }
@@ -24,16 +24,19 @@ function monitors({ world }: Cluster): readonly NodeView[] {
   return world.helpers.map((one) => ({ id: one.id, state: 'live', status: one.inspect({ what: 'status' }), statusAgeMs: 0 }))
 }
 
-const without = (...wiped: string[]) => ({ members: ['n1', 'n2', 'n3'], up: (id: string) => !wiped.includes(id) })
+const without = (...wiped: string[]) => ({ members: ['n1', 'n2', 'n3'], isUp: (id: string) => !wiped.includes(id) })
 
 test('a wiped primary is refused under failover=manual, and the server that is named takes over', () => {
   const cluster = written({ failover: 'manual' })
   wipe(cluster, 'n1')
-  expect(cluster.ask('c2', 'promote', 'n1')).toMatchObject({ outcome: 'fail', why: 'n1 lost its disk; n2 has the data: promote n2' })
+  expect(cluster.sendAndWait('c2', 'promote', 'n1')).toMatchObject({
+    outcome: 'fail',
+    why: 'n1 lost its disk; n2 has the data: promote n2',
+  })
   expect(deadEnd(without('n1'), monitors(cluster))?.why).toMatch(/: promote n2$/)
   // The advice would be wrong if n2 had been wiped too, and the monitor had not heard of that yet.
   expect(deadEnd(without('n1', 'n2'), monitors(cluster))).toBe(null)
-  expect(cluster.ask('c2', 'promote', 'n2').outcome).toBe('ok')
+  expect(cluster.sendAndWait('c2', 'promote', 'n2').outcome).toBe('ok')
   expect(deadEnd(without(), monitors(cluster))).toBe(null)
   expect(cluster.get('city')).toBe('Oslo')
 })
@@ -41,7 +44,7 @@ test('a wiped primary is refused under failover=manual, and the server that is n
 test('under failover=auto it is promoted once it has caught up', () => {
   const cluster = written()
   wipe(cluster, 'n1')
-  expect(cluster.ask('c2', 'promote', 'n1').outcome).toBe('ok')
+  expect(cluster.sendAndWait('c2', 'promote', 'n1').outcome).toBe('ok')
   expect(cluster.get('city', { via: 'n1', timeoutMs: 50 })).toBe('Oslo')
 })
 
@@ -49,18 +52,18 @@ test('a primary that has just died is not reported as the primary', () => {
   const cluster = written({ failover: 'manual' })
   cluster.kill('n1')
   const why = 'n1 does not answer; recover brings it back, or promote n2'
-  expect(cluster.ask('c2', 'promote', 'n1')).toMatchObject({ outcome: 'fail', code: 'refused', why })
+  expect(cluster.sendAndWait('c2', 'promote', 'n1')).toMatchObject({ outcome: 'fail', code: 'refused', why })
 })
 
 test('a server that is still starting is waited for', () => {
   const cluster = written()
   cluster.kill('n1')
   cluster.primary()
-  const asked = cluster.begin('c2', 'promote', 'n1')
-  cluster.pass(500)
+  const asked = cluster.send('c2', 'promote', 'n1')
+  cluster.advance(500)
   cluster.restart('n1')
-  cluster.until('promote is answered', () => cluster.answered(asked))
-  expect(cluster.answer(asked)?.outcome).toBe('ok')
+  cluster.until('promote is answered', () => cluster.hasResult(asked))
+  expect(cluster.resultOf(asked)?.outcome).toBe('ok')
   expect(cluster.primary()).toBe('n1')
 })
 
@@ -70,10 +73,10 @@ test('where only older copies are left, the advice to wipe the monitor brings th
   cluster.untilWhole(0)
   cluster.kill('n1')
   cluster.world.network.heal()
-  expect(cluster.ask('c2', 'promote', 'n2').why).toMatch(/^n2 may lack acknowledged writes; the data are on n1, .*: try recover$/)
+  expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/^n2 may lack acknowledged writes; the data are on n1, .*: try recover$/)
   cluster.restart('n1')
   wipe(cluster, 'n1')
-  expect(cluster.ask('c2', 'promote', 'n2').why).toMatch(/^n1 lost the disk, and n2 n3 may lack .*: wipe v0, then recover$/)
+  expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/^n1 lost the disk, and n2 n3 may lack .*: wipe v0, then recover$/)
   wipe(cluster, 'v0')
   expect(cluster.get('city')).toBe('Oslo')
 })
@@ -81,13 +84,13 @@ test('where only older copies are left, the advice to wipe the monitor brings th
 test('where every disk is lost, only reset helps', () => {
   const cluster = written()
   wipe(cluster, 'n1', 'n2', 'n3')
-  expect(cluster.ask('c2', 'promote', 'n2').why).toMatch(/only reset helps$/)
+  expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/only reset helps$/)
 })
 
 test('without a monitor the answer says so', () => {
   const cluster = written()
   cluster.kill('v0')
-  expect(cluster.ask('c2', 'promote', 'n2', null, { timeoutMs: 500 })).toMatchObject({
+  expect(cluster.sendAndWait('c2', 'promote', 'n2', null, { timeoutMs: 500 })).toMatchObject({
     outcome: 'fail',
     why: 'the monitor does not answer: try recover',
   })
@@ -96,11 +99,11 @@ test('without a monitor the answer says so', () => {
 test('two wiped monitors of three are a dead end, and wiping the third ends it', () => {
   const cluster = written({ controller: 'raft' })
   wipe(cluster, 'v0', 'v1')
-  cluster.pass(2_500)
-  expect(councilDeadEnd(monitors(cluster))?.why).toMatch(/^v0 v1 lost the disk .* wipe v2, then recover$/)
-  expect(cluster.ask('c2', 'promote', 'n2', null, { timeoutMs: 500 }).why).toBe('no majority of the monitors answers: try recover')
+  cluster.advance(2_500)
+  expect(controllerDeadEnd(monitors(cluster))?.why).toMatch(/^v0 v1 lost the disk .* wipe v2, then recover$/)
+  expect(cluster.sendAndWait('c2', 'promote', 'n2', null, { timeoutMs: 500 }).why).toBe('no majority of the monitors answers: try recover')
   wipe(cluster, 'v2')
-  cluster.pass(1)
-  expect(councilDeadEnd(monitors(cluster))).toBe(null)
+  cluster.advance(1)
+  expect(controllerDeadEnd(monitors(cluster))).toBe(null)
   expect(cluster.get('city')).toBe('Oslo')
 })

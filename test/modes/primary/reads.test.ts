@@ -1,18 +1,18 @@
 /** Who answers reads, and what `sessions` and `staleness` say of it: for each value of the setting, the same replica that is behind. */
 import { expect, test } from 'vitest'
-import { staleness } from '../../../src/check/staleness.ts'
+import { stalenessChecker } from '../../../src/check/staleness.ts'
 import { PROBE_KEY } from '../../../src/machine/ids.ts'
-import { Readers } from '../../../src/sim/directed/reads.ts'
+import { ReplicaReadScene } from '../../../src/sim/directed/reads.ts'
 
 const LIMITS = { timeMs: 10_000, configurations: 100_000 }
 
 /** c1 writes; c1 and c2 read often, so that each comes by the replica where it may. */
-function play(reads: string): Readers {
-  const readers = new Readers(1, 'none', { reads, 'own-writes-for': '10m' })
-  for (const client of ['c1', 'c2']) readers.ask(client, 'get', 'k')
+function play(reads: string): ReplicaReadScene {
+  const readers = new ReplicaReadScene(1, 'none', { reads, 'own-writes-for': '10m' })
+  for (const client of ['c1', 'c2']) readers.sendAndWait(client, 'get', 'k')
   readers.holdReplica()
-  readers.ask('c1', 'put', 'k', 'second')
-  for (let i = 0; i < 8; i++) for (const client of ['c1', 'c2', 'c3', 'c4']) readers.ask(client, 'get', 'k')
+  readers.sendAndWait('c1', 'put', 'k', 'second')
+  for (let i = 0; i < 8; i++) for (const client of ['c1', 'c2', 'c3', 'c4']) readers.sendAndWait(client, 'get', 'k')
   return readers
 }
 
@@ -23,35 +23,35 @@ test.each([
   ['position', 'valid', [], true],
 ])('reads=%s: sessions are %s', (reads, verdict, broken, isStale) => {
   const readers = play(reads)
-  const said = readers.judge()
+  const said = readers.checkSessions()
   expect(said, said.why).toMatchObject({ verdict })
   const rows = (said.rows ?? []).filter(([, share]) => !/broken 0 of/.test(share ?? '')).map(([name]) => name)
   expect(rows).toEqual(broken)
-  const { why } = staleness.check(readers.history, LIMITS)
+  const { why } = stalenessChecker.check(readers.history, LIMITS)
   expect(why).toMatch(isStale ? /^[1-9]\d* of \d+ reads were stale/ : /^0 of \d+ reads were stale/)
 })
 
 test('reads=sticky: time never goes back for a client, but it may miss its own write', () => {
-  const readers = new Readers(1, 'none', { reads: 'sticky' })
-  const client = ['c1', 'c2', 'c3', 'c4'].find((one) => readers.ask(one, 'get', 'k').node === 'n3') ?? ''
+  const readers = new ReplicaReadScene(1, 'none', { reads: 'sticky' })
+  const client = ['c1', 'c2', 'c3', 'c4'].find((one) => readers.sendAndWait(one, 'get', 'k').node === 'n3') ?? ''
   expect(client).toMatch(/^c/)
   readers.holdReplica()
-  readers.ask(client, 'put', 'k', 'second')
-  for (let i = 0; i < 4; i++) expect(readers.ask(client, 'get', 'k').value).toBe('first')
-  const { verdict, why } = readers.judge()
+  readers.sendAndWait(client, 'put', 'k', 'second')
+  for (let i = 0; i < 4; i++) expect(readers.sendAndWait(client, 'get', 'k').value).toBe('first')
+  const { verdict, why } = readers.checkSessions()
   expect([verdict, why]).toEqual(['invalid', expect.stringContaining('read-your-writes broken 1 of')])
   expect(why).not.toContain('monotonic reads broken')
 })
 
 test('a server whose primary does not serve says no to whoever asks whether it works, though its copy may be read', () => {
-  const readers = new Readers(1, 'none', { reads: 'any' })
-  const old = readers.lead()
-  for (const id of ['n1', 'n2', 'n3']) expect(readers.ask('c1', 'get', PROBE_KEY, null, { via: id }).outcome).toBe('ok')
+  const readers = new ReplicaReadScene(1, 'none', { reads: 'any' })
+  const old = readers.primaryId()
+  for (const id of ['n1', 'n2', 'n3']) expect(readers.sendAndWait('c1', 'get', PROBE_KEY, null, { via: id }).outcome).toBe('ok')
   readers.cut(['v0'], ['n1', 'n2', 'n3'])
   readers.until('its lease is over', () => readers.status(old)?.serves === false)
   readers.world.runUntil(readers.world.now() + 2_000_000)
   for (const id of ['n1', 'n2', 'n3']) {
-    expect(readers.ask('c1', 'get', PROBE_KEY, null, { via: id }).outcome).toBe('fail')
-    expect(readers.ask('c1', 'get', 'k', null, { via: id })).toMatchObject({ outcome: 'ok', value: 'first' })
+    expect(readers.sendAndWait('c1', 'get', PROBE_KEY, null, { via: id }).outcome).toBe('fail')
+    expect(readers.sendAndWait('c1', 'get', 'k', null, { via: id })).toMatchObject({ outcome: 'ok', value: 'first' })
   }
 })

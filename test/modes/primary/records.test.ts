@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest'
 import { decode, encode } from '../../../src/machine/codec.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import { parseMessage } from '../../../src/modes/primary/messages.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import { parsePrimaryMessage } from '../../../src/modes/primary/messages.ts'
 import {
   decodeRecord,
   encodeChunk,
   encodeEntry,
-  encodeMap,
-  encodeState,
-  readAppointment,
-  writeAppointment,
+  encodeRoleMapRecord,
+  encodeSnapshotCommit,
+  parseMonitorRecord,
+  serializeMonitorRecord,
 } from '../../../src/modes/primary/record.ts'
 
 const MAP = { epoch: 3, primary: 'n1', life: 1, backups: ['n2'], others: ['n3'] }
@@ -22,7 +22,12 @@ const ABOUT = {
   hash: 'fedcba9876543210',
 }
 const ENTRY = encodeEntry(4, 2, { kind: 'write', client: 'c1', session: 1, serial: 2, f: 'put', key: 'k', value: 'v' })
-const RECORDS = [ENTRY.bytes, encodeMap(MAP, true), encodeChunk(2, new Uint8Array([1, 2, 3])), encodeState(2, ABOUT, true)]
+const RECORDS = [
+  ENTRY.bytes,
+  encodeRoleMapRecord(MAP, true),
+  encodeChunk(2, new Uint8Array([1, 2, 3])),
+  encodeSnapshotCommit(2, ABOUT, true),
+]
 
 test('every record comes back as it was written', () => {
   expect(RECORDS.map(decodeRecord)).toEqual([
@@ -32,11 +37,11 @@ test('every record comes back as it was written', () => {
     { kind: 'state', series: 2, about: ABOUT, foreign: true },
   ])
   const appointment = { map: MAP, whole: ['n1', 'n2'] }
-  expect(readAppointment(writeAppointment(appointment))).toEqual(appointment)
+  expect(parseMonitorRecord(serializeMonitorRecord(appointment))).toEqual(appointment)
 })
 
 test('bytes that are no record are none, and nothing throws', () => {
-  const random = seeded('records')
+  const random = seededRandom('records')
   let refused = 0
   for (let run = 0; run < 2_000; run++) {
     const bytes = new Uint8Array(random.pick(RECORDS))
@@ -62,8 +67,8 @@ test('a message with a field of another kind is dropped', () => {
     lives: [['n2', 1]],
     silent: [],
   }
-  expect(parseMessage(decode(encode(ping)))).toEqual(ping)
+  expect(parsePrimaryMessage(decode(encode(ping)))).toEqual(ping)
   for (const [field, bad] of Object.entries({ epoch: -1, lost: 1, near: ['x'], lives: [['n2', -1]], sentUs: 0.5, type: 'pong' })) {
-    expect(parseMessage({ ...ping, [field]: bad }), field).toBe(null)
+    expect(parsePrimaryMessage({ ...ping, [field]: bad }), field).toBe(null)
   }
 })

@@ -2,9 +2,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { EndpointId, Input, Message, Output } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { MS, SECOND } from '../../../src/machine/time.ts'
-import type { ServerStatus } from '../../../src/modes/primary/inspect.ts'
+import type { PrimaryNodeStatus } from '../../../src/modes/primary/inspect.ts'
 import { PrimaryNode } from '../../../src/modes/primary/node.ts'
 import { decodeRecord, encodeEntry } from '../../../src/modes/primary/record.ts'
 import type { RoleMap } from '../../../src/modes/primary/role-map.ts'
@@ -27,7 +27,7 @@ class Server {
   constructor(id: EndpointId, settings: Settings = {}, log: readonly Uint8Array[] = [], incarnation = 1, lostDisk = false) {
     this.records = [...log]
     this.#synced = log.length
-    this.#node = new PrimaryNode({ id, members: ['n1', 'n2'], settings, bug: 'none', random: seeded(id) })
+    this.#node = new PrimaryNode({ id, members: ['n1', 'n2'], settings, bug: 'none', random: seededRandom(id) })
     this.step({ kind: 'start', log, bulk: [], lostDisk, incarnation })
   }
 
@@ -68,8 +68,8 @@ class Server {
     return all.filter(({ to }) => to === id).map(({ message }) => message)
   }
 
-  get status(): ServerStatus {
-    return this.#node.inspect({ what: 'status' }) as ServerStatus
+  get status(): PrimaryNodeStatus {
+    return this.#node.inspect({ what: 'status' }) as PrimaryNodeStatus
   }
 }
 

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import type { EndpointId } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { Cluster } from './cluster.ts'
 
 const CLIENTS: readonly EndpointId[] = ['c1', 'c2', 'c3']
@@ -18,14 +18,14 @@ function allAtOnce(
   ask: (client: EndpointId, turn: number) => readonly [f: string, key: string, value: string],
 ) {
   const done = new Map(CLIENTS.map((client) => [client, 0]))
-  const asked = new Map(CLIENTS.map((client) => [client, cluster.begin(client, ...ask(client, 0))]))
+  const asked = new Map(CLIENTS.map((client) => [client, cluster.send(client, ...ask(client, 0))]))
   cluster.until('every client is through', () => {
     for (const [client, id] of asked) {
       const turn = done.get(client) ?? 0
-      if (turn >= count || cluster.answer(id) === null) continue
-      expect(cluster.answer(id)).toMatchObject({ outcome: 'ok' })
+      if (turn >= count || cluster.resultOf(id) === null) continue
+      expect(cluster.resultOf(id)).toMatchObject({ outcome: 'ok' })
       done.set(client, turn + 1)
-      if (turn + 1 < count) asked.set(client, cluster.begin(client, ...ask(client, turn + 1)))
+      if (turn + 1 < count) asked.set(client, cluster.send(client, ...ask(client, turn + 1)))
     }
     return [...done.values()].every((turns) => turns === count)
   })
@@ -34,8 +34,8 @@ function allAtOnce(
 describe('a client and a primary', () => {
   test('one server alone serves (single client, single server, simple operations)', () => {
     const cluster = new Cluster({ nodes: 1 })
-    expect(cluster.ask('c1', 'put', 'foo', 'bar')).toMatchObject({ outcome: 'ok' })
-    expect(cluster.ask('c1', 'append', 'foo', 'baz')).toMatchObject({ outcome: 'ok', value: 'barbaz' })
+    expect(cluster.sendAndWait('c1', 'put', 'foo', 'bar')).toMatchObject({ outcome: 'ok' })
+    expect(cluster.sendAndWait('c1', 'append', 'foo', 'baz')).toMatchObject({ outcome: 'ok', value: 'barbaz' })
     expect(cluster.get('foo')).toBe('barbaz')
     expect(cluster.get('nothing')).toBe(null)
   })
@@ -44,7 +44,7 @@ describe('a client and a primary', () => {
     const cluster = new Cluster()
     const [backup = ''] = cluster.others(cluster.primary())
     cluster.untilWhole(2)
-    const said = cluster.ask('c1', 'put', 'foo', 'bar', { via: backup, timeoutMs: 2_000 })
+    const said = cluster.sendAndWait('c1', 'put', 'foo', 'bar', { via: backup, timeoutMs: 2_000 })
     expect(said).toMatchObject({ outcome: 'fail', code: 'no-primary', why: `${backup} is not the primary; n1 is` })
   })
 
@@ -52,9 +52,9 @@ describe('a client and a primary', () => {
     const [closed, open] = ['primary', 'any'].map((reads) => {
       const cluster = new Cluster({ settings: { reads } })
       const [backup = ''] = cluster.others(cluster.primary())
-      cluster.ask('c1', 'put', 'foo', 'bar')
+      cluster.sendAndWait('c1', 'put', 'foo', 'bar')
       cluster.untilWhole(2)
-      return { said: cluster.ask('c1', 'get', 'foo', null, { via: backup, timeoutMs: 2_000 }), backup }
+      return { said: cluster.sendAndWait('c1', 'get', 'foo', null, { via: backup, timeoutMs: 2_000 }), backup }
     })
     expect(closed?.said).toMatchObject({
       outcome: 'fail',
@@ -68,23 +68,23 @@ describe('a client and a primary', () => {
     const cluster = new Cluster({ nodes: 2 })
     const primary = cluster.primary()
     const [backup = ''] = cluster.others(primary)
-    cluster.ask('c1', 'put', 'foo', 'bar')
+    cluster.sendAndWait('c1', 'put', 'foo', 'bar')
     cluster.untilWhole(1)
     cluster.kill(primary)
-    expect(cluster.ask('c1', 'get', 'foo', null, { via: backup, timeoutMs: 20_000 })).toMatchObject({ outcome: 'ok', value: 'bar' })
+    expect(cluster.sendAndWait('c1', 'get', 'foo', null, { via: backup, timeoutMs: 20_000 })).toMatchObject({ outcome: 'ok', value: 'bar' })
   })
 
   test('clients do not ask the monitor, however much they do (count number of view server requests)', () => {
     const cluster = new Cluster()
     cluster.primary()
     const asked = new Map<EndpointId, number>()
-    cluster.world.network.loses = (from, to) => {
+    cluster.world.network.shouldDrop = (from, to) => {
       if (to === 'v0') asked.set(from, (asked.get(from) ?? 0) + 1)
       return false
     }
     const begunUs = cluster.world.now()
-    for (let i = 0; i < 60; i++) expect(cluster.ask('c1', 'put', `k${i}`, 'v')).toMatchObject({ outcome: 'ok' })
-    cluster.pass(1_000)
+    for (let i = 0; i < 60; i++) expect(cluster.sendAndWait('c1', 'put', `k${i}`, 'v')).toMatchObject({ outcome: 'ok' })
+    cluster.advance(1_000)
     const pings = (cluster.world.now() - begunUs) / 100_000
     expect([...asked.keys()].sort()).toEqual(['n1', 'n2', 'n3'])
     expect(Math.max(...asked.values())).toBeLessThanOrEqual(pings + 1)
@@ -97,7 +97,7 @@ describe('a client and a primary', () => {
     let wanted = ''
     for (let i = 0; i < 30; i++) {
       wanted += `${i};`
-      expect(cluster.ask('c1', 'append', 'list', `${i};`)).toMatchObject({ outcome: 'ok', value: wanted })
+      expect(cluster.sendAndWait('c1', 'append', 'list', `${i};`)).toMatchObject({ outcome: 'ok', value: wanted })
     }
   })
 })
@@ -106,9 +106,9 @@ describe('a primary dies', () => {
   test('a backup has all that was answered (backup takes over)', () => {
     const cluster = new Cluster({ nodes: 2 })
     const old = cluster.primary()
-    cluster.ask('c1', 'put', 'foo1', 'bar1')
+    cluster.sendAndWait('c1', 'put', 'foo1', 'bar1')
     cluster.untilWhole(1)
-    cluster.ask('c1', 'put', 'foo2', 'bar2')
+    cluster.sendAndWait('c1', 'put', 'foo2', 'bar2')
     cluster.kill(old)
     expect([cluster.get('foo1'), cluster.get('foo2')]).toEqual(['bar1', 'bar2'])
     expect(cluster.status(cluster.primary())?.map).toMatchObject({ primary: cluster.others(old)[0], backups: [] })
@@ -120,14 +120,14 @@ describe('a primary dies', () => {
     const [second = '', third = ''] = cluster.others(old)
     cluster.kill(third)
     cluster.untilWhole(1)
-    for (const key of ['a', 'b', 'c']) cluster.ask('c1', 'put', key, key + key)
+    for (const key of ['a', 'b', 'c']) cluster.sendAndWait('c1', 'put', key, key + key)
     cluster.restart(third)
     cluster.untilWhole(2)
     cluster.kill(second)
-    cluster.ask('c1', 'put', 'a', 'aaa')
+    cluster.sendAndWait('c1', 'put', 'a', 'aaa')
     cluster.untilWhole(1)
     cluster.kill(old)
-    cluster.ask('c1', 'put', 'b', 'bbb')
+    cluster.sendAndWait('c1', 'put', 'b', 'bbb')
     expect(cluster.primary()).toBe(third)
     expect(['a', 'b', 'c'].map((key) => cluster.get(key))).toEqual(['aaa', 'bbb', 'cc'])
   })
@@ -135,11 +135,11 @@ describe('a primary dies', () => {
   test('with all of them, and a server that has nothing answers nobody (kill all servers)', () => {
     const cluster = new Cluster()
     cluster.primary()
-    cluster.ask('c1', 'put', 'foo', 'bar')
+    cluster.sendAndWait('c1', 'put', 'foo', 'bar')
     for (const { id } of cluster.world.nodes) cluster.kill(id)
     cluster.world.wipe(cluster.server('n3'))
     cluster.restart('n3')
-    expect(cluster.ask('c1', 'get', 'foo', null, { timeoutMs: 10_000 }).outcome).not.toBe('ok')
+    expect(cluster.sendAndWait('c1', 'get', 'foo', null, { timeoutMs: 10_000 }).outcome).not.toBe('ok')
     cluster.restart('n1')
     expect(cluster.get('foo')).toBe('bar')
   })
@@ -148,13 +148,13 @@ describe('a primary dies', () => {
     const cluster = new Cluster()
     const old = cluster.primary()
     const [backup = ''] = cluster.others(old)
-    cluster.ask('c1', 'put', 'foo', 'bar')
+    cluster.sendAndWait('c1', 'put', 'foo', 'bar')
     cluster.untilWhole(2)
     cluster.kill(backup)
     cluster.world.wipe(cluster.server(backup))
     cluster.world.network.cut(backup, old)
     cluster.restart(backup)
-    expect(cluster.ask('c2', 'promote', backup, null, { timeoutMs: 500 }).outcome).not.toBe('ok')
+    expect(cluster.sendAndWait('c2', 'promote', backup, null, { timeoutMs: 500 }).outcome).not.toBe('ok')
     cluster.world.network.join(backup, old)
     expect(cluster.get('foo')).toBe('bar')
     cluster.untilWhole(2)
@@ -165,7 +165,7 @@ describe('a primary dies', () => {
       const cluster = new Cluster({ nodes: 2 })
       const old = cluster.primary()
       if (loses) cluster.loseSome()
-      const random = seeded('puts')
+      const random = seededRandom('puts')
       allAtOnce(cluster, TURNS, (client, turn) => ['put', random.pick(['a', 'b']), `${client}.${turn}`])
       cluster.untilWhole(1)
       const shown = [cluster.get('a'), cluster.get('b')]
@@ -191,16 +191,16 @@ describe('a primary dies', () => {
       const cluster = new Cluster({ seed: loses ? 2 : 3 })
       cluster.primary()
       if (loses) cluster.loseSome()
-      const random = seeded('crashes')
+      const random = seededRandom('crashes')
       for (let round = 0; round < 5; round++) {
         const victim = random.pick(cluster.world.nodes).id
         cluster.kill(victim)
         for (let turn = 0; turn < 6; turn++) {
           const client = random.pick(CLIENTS)
           const value = `${round}.${turn}`
-          expect(cluster.ask(client, 'put', client, value)).toMatchObject({ outcome: 'ok' })
-          expect(cluster.ask(client, 'get', client)).toMatchObject({ outcome: 'ok', value })
-          cluster.pass(200)
+          expect(cluster.sendAndWait(client, 'put', client, value)).toMatchObject({ outcome: 'ok' })
+          expect(cluster.sendAndWait(client, 'get', client)).toMatchObject({ outcome: 'ok', value })
+          cluster.advance(200)
         }
         cluster.restart(victim)
         cluster.untilWhole(2)
@@ -215,9 +215,9 @@ describe('what operators rely on', () => {
   test('the old primary comes back, follows, and gets what was written since (basic_replication)', () => {
     const cluster = new Cluster()
     const old = cluster.primary()
-    cluster.ask('c1', 'put', 'foo', '1')
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
     cluster.kill(old)
-    cluster.ask('c1', 'put', 'bar', '2')
+    cluster.sendAndWait('c1', 'put', 'bar', '2')
     cluster.restart(old)
     cluster.untilWhole(2)
     expect(cluster.status(old)?.role).toBe('backup')
@@ -227,9 +227,9 @@ describe('what operators rely on', () => {
   test('a primary that starts again at once stays the primary, and has all (recovery)', () => {
     const cluster = new Cluster()
     const old = cluster.primary()
-    cluster.ask('c1', 'put', 'foo', '1')
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
     cluster.kill(old)
-    cluster.pass(200)
+    cluster.advance(200)
     cluster.restart(old)
     expect(cluster.get('foo')).toBe('1')
     expect(cluster.primary()).toBe(old)
@@ -238,9 +238,9 @@ describe('what operators rely on', () => {
   test('a read replica never becomes the primary, though nobody else is left (priority_failover)', () => {
     const cluster = new Cluster({ nodes: 2, settings: { replicas: '1' } })
     expect(cluster.primary()).toBe('n1')
-    cluster.ask('c1', 'put', 'foo', '1')
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
     cluster.kill('n1')
-    cluster.pass(10_000)
+    cluster.advance(10_000)
     expect(cluster.status('n2')).toMatchObject({ role: 'replica', serves: false })
     cluster.restart('n1')
     expect(cluster.get('foo')).toBe('1')
@@ -252,7 +252,7 @@ describe('what operators rely on', () => {
       const old = cluster.primary()
       const others = cluster.others(old)
       cluster.cut([old], [others[behind] ?? ''])
-      expect(cluster.ask('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
+      expect(cluster.sendAndWait('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
       cluster.kill(old)
       expect(cluster.get('foo')).toBe('1')
       expect(cluster.primary()).toBe(others[1 - behind])
@@ -264,12 +264,12 @@ describe('what operators rely on', () => {
     for (const cluster of [leased, free]) {
       cluster?.primary()
       cluster?.kill('v0')
-      cluster?.pass(3_000)
+      cluster?.advance(3_000)
     }
-    expect(free?.ask('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
-    expect(leased?.ask('c1', 'put', 'foo', '1', { timeoutMs: 5_000 })).toMatchObject({ outcome: 'fail', code: 'no-primary' })
+    expect(free?.sendAndWait('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
+    expect(leased?.sendAndWait('c1', 'put', 'foo', '1', { timeoutMs: 5_000 })).toMatchObject({ outcome: 'fail', code: 'no-primary' })
     leased?.restart('v0')
-    expect(leased?.ask('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
+    expect(leased?.sendAndWait('c1', 'put', 'foo', '1')).toMatchObject({ outcome: 'ok' })
   })
 
   test('the monitor and the primary die; with the monitor a known backup takes over, and none that was away (dcs_failsafe_mode)', () => {
@@ -278,11 +278,11 @@ describe('what operators rely on', () => {
     const [away = '', known = ''] = cluster.others(old)
     cluster.kill(away)
     cluster.untilWhole(1)
-    cluster.ask('c1', 'put', 'foo', '1')
+    cluster.sendAndWait('c1', 'put', 'foo', '1')
     cluster.kill('v0')
     cluster.kill(old)
     cluster.restart(away)
-    cluster.pass(5_000)
+    cluster.advance(5_000)
     expect(cluster.others(old).map((id) => cluster.status(id)?.serves)).toEqual([false, false])
     cluster.restart('v0')
     expect(cluster.primary()).toBe(known)
@@ -292,15 +292,15 @@ describe('what operators rely on', () => {
   test('a primary that hangs for longer than its lease answers nobody when it goes on (watchdog, frozen_patroni)', () => {
     const cluster = new Cluster()
     const old = cluster.primary()
-    cluster.ask('c1', 'put', 'seat', 'free')
-    cluster.world.sleep(cluster.server(old))
-    expect(cluster.ask('c2', 'put', 'seat', 'Bob')).toMatchObject({ outcome: 'ok' })
-    const read = cluster.begin('c1', 'get', 'seat', null, { via: old, timeoutMs: 1_000 })
-    const write = cluster.begin('c3', 'put', 'seat', 'Ada', { via: old, timeoutMs: 1_000 })
-    cluster.pass(100)
-    cluster.world.wake(cluster.server(old))
-    cluster.pass(2_000)
-    expect([read, write].map((id) => cluster.answer(id)?.outcome)).toEqual(['fail', 'fail'])
+    cluster.sendAndWait('c1', 'put', 'seat', 'free')
+    cluster.world.pause(cluster.server(old))
+    expect(cluster.sendAndWait('c2', 'put', 'seat', 'Bob')).toMatchObject({ outcome: 'ok' })
+    const read = cluster.send('c1', 'get', 'seat', null, { via: old, timeoutMs: 1_000 })
+    const write = cluster.send('c3', 'put', 'seat', 'Ada', { via: old, timeoutMs: 1_000 })
+    cluster.advance(100)
+    cluster.world.resume(cluster.server(old))
+    cluster.advance(2_000)
+    expect([read, write].map((id) => cluster.resultOf(id)?.outcome)).toEqual(['fail', 'fail'])
     expect(cluster.get('seat')).toBe('Bob')
   })
 })

@@ -1,7 +1,7 @@
 /** Who takes over, and when: leases that were granted under other settings, logs that a power cut shortened, and a monitor without its records. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { readAppointment } from '../../../src/modes/primary/record.ts'
+import { parseMonitorRecord } from '../../../src/modes/primary/record.ts'
 import { MS, running, SECOND, type Watched } from './watched.ts'
 
 const ALL = ['n1', 'n2', 'n3']
@@ -66,7 +66,7 @@ describe('leases', () => {
 
   test('a record of an earlier version, which has no lease, is read', () => {
     const map = { epoch: 2, primary: 'n1', life: 1, backups: ['n2'], others: [] }
-    expect(readAppointment(JSON.stringify([map, ['n1', 'n2']]))).toEqual({ map, whole: ['n1', 'n2'] })
+    expect(parseMonitorRecord(JSON.stringify([map, ['n1', 'n2']]))).toEqual({ map, whole: ['n1', 'n2'] })
   })
 })
 

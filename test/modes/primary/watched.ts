@@ -1,9 +1,9 @@
 /** A monitor on its own, fed with pings by hand. */
 import { expect } from 'vitest'
 import type { EndpointId, Input, Machine, Output } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import type { MonitorStatus } from '../../../src/modes/primary/appointing.ts'
-import type { PeerMessage, Ping } from '../../../src/modes/primary/messages.ts'
+import type { Ping, PrimaryPeerMessage } from '../../../src/modes/primary/messages.ts'
 import { primary } from '../../../src/modes/primary/primary.ts'
 import type { RoleMap } from '../../../src/modes/primary/role-map.ts'
 
@@ -35,7 +35,7 @@ export class Watched {
       helpers: ['v0'],
       settings: this.#settings,
       bug: 'none',
-      random: seeded('v0'),
+      random: seededRandom('v0'),
     })
     if (monitor === undefined) throw new Error('the mode has a monitor')
     const start: Input = { kind: 'start', log: [...this.#records], bulk: [], lostDisk, incarnation: ++this.#life }
@@ -96,7 +96,7 @@ export class Watched {
       const whole = id === primary ? backups : []
       const place = { epoch, last: 0, lastEpoch: 0, lost: false, promised: 0, life: 1, sentUs: this.nowUs }
       const lives = this.#nodes.map((node) => [node, 1] as const)
-      const message: PeerMessage = { type: 'ping', ...place, whole, near: whole, lives, silent: [], ...said }
+      const message: PrimaryPeerMessage = { type: 'ping', ...place, whole, near: whole, lives, silent: [], ...said }
       this.feed([{ kind: 'message', from: id, message }])
     }
   }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeReply } from '../../../src/modes/led/messages.ts'
-import { encodeHard } from '../../../src/modes/raft/entry.ts'
-import type { PeerMessage } from '../../../src/modes/raft/messages.ts'
+import { encodeHardState } from '../../../src/modes/raft/entry.ts'
+import type { RaftPeerMessage } from '../../../src/modes/raft/messages.ts'
 import { raft } from '../../../src/modes/raft/raft.ts'
 import { Cluster } from './harness.ts'
 import { disk, entry, snapshotOf } from './made.ts'
@@ -31,7 +31,7 @@ function taken(bug: string): Solo {
 }
 
 /** It leads, and n2 has answered its newest round of heartbeats, or is about to: that round. */
-function leaseLeader(bug: string, answered: boolean): { node: Solo; promise: PeerMessage } {
+function leaseLeader(bug: string, answered: boolean): { node: Solo; promise: RaftPeerMessage } {
   const node = new Solo({ settings: { reads: 'lease' }, bug })
   node.lead('n2')
   node.sync()
@@ -71,7 +71,7 @@ const BITES: Readonly<Record<string, (bug: string) => boolean>> = {
     return said(node.hear('n3', { type: 'vote', term: 2, lastIndex: 0, lastTerm: 0 }), 'vote-reply')[0]?.message.granted === true
   },
   'commit-old-term': (bug) => {
-    const node = new Solo({ members: 5, settings: PAPER, bug, records: [encodeHard(3, null), entry(1, 1), entry(2, 2)] })
+    const node = new Solo({ members: 5, settings: PAPER, bug, records: [encodeHardState(3, null), entry(1, 1), entry(2, 2)] })
     node.lead('n2', 'n3')
     node.sync()
     for (const peer of ['n2', 'n3']) node.hear(peer, ack(4, 2))
@@ -150,7 +150,7 @@ const BITES: Readonly<Record<string, (bug: string) => boolean>> = {
     return node.status.commit === 1
   },
   'ack-last': (bug) => {
-    const node = new Solo({ settings: PAPER, bug, records: [encodeHard(1, null), entry(1, 1), entry(2, 1)] })
+    const node = new Solo({ settings: PAPER, bug, records: [encodeHardState(1, null), entry(1, 1), entry(2, 1)] })
     const replies = said(node.hear('n2', { type: 'append', term: 2, prevIndex: 1, prevTerm: 1, commit: 0, entries: [] }), 'append-reply')
     return replies[0]?.message.index === 2
   },
@@ -187,7 +187,7 @@ const BITES: Readonly<Record<string, (bug: string) => boolean>> = {
   },
   'commit-unproven': (bug) => {
     // Two entries of an older leader; the new one has proven only the first to match.
-    const node = new Solo({ settings: PAPER, bug, records: [encodeHard(1, null), entry(1, 1), entry(2, 1)] })
+    const node = new Solo({ settings: PAPER, bug, records: [encodeHardState(1, null), entry(1, 1), entry(2, 1)] })
     node.hear('n2', { type: 'append', term: 2, prevIndex: 1, prevTerm: 1, commit: 0, entries: [] })
     node.hear('n2', { type: 'heartbeat', term: 2, commit: 2, round: 1 })
     return node.status.commit === 2

@@ -1,22 +1,22 @@
 import { describe, expect, test } from 'vitest'
-import { seeded } from '../../../src/machine/random.ts'
-import { Job } from '../../../src/modes/led/client-job.ts'
-import { Route } from '../../../src/modes/led/route.ts'
-import { raftManner } from '../../../src/modes/raft/client.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import { PendingOperation } from '../../../src/modes/led/client-job.ts'
+import { LeaderRouter } from '../../../src/modes/led/route.ts'
+import { raftClientProfile } from '../../../src/modes/raft/client.ts'
 import { Cluster } from './harness.ts'
 import { Solo, said } from './solo.ts'
 
 describe('why a write certainly did not happen', () => {
   const late = (asked: string | null, leader: string | null, reached: readonly string[], via?: string): string | undefined => {
-    const job = new Job(
+    const job = new PendingOperation(
       { id: 1, f: 'put', key: 'k', value: 'v', timeoutUs: 1_000_000, ...(via !== undefined && { via }) },
-      { phase: 'run', request: 'r1', nowUs: 0, manner: raftManner({}), rpc: 'at-most-once' },
+      { phase: 'run', request: 'r1', nowUs: 0, profile: raftClientProfile({}), rpc: 'at-most-once' },
     )
     if (asked !== null) {
-      job.sentAttempt(1, asked, 100)
-      job.refusedBy({ type: 'refusal', request: 'r1', attempt: 1, code: 'no-leader', definite: true, term: 2, leader, life: 1 })
+      job.recordAttempt(1, asked, 100)
+      job.handleRefusal({ type: 'refusal', request: 'r1', attempt: 1, code: 'no-leader', definite: true, term: 2, leader, life: 1 })
     }
-    const result = job.late((node) => reached.includes(node))
+    const result = job.timeoutResult((node) => reached.includes(node))
     expect(result).toMatchObject({ outcome: 'fail', code: 'no-leader' })
     return result.why
   }
@@ -278,32 +278,32 @@ describe('outcomes', () => {
 })
 
 describe('C10: leader hints', () => {
-  const route = () => new Route(['n1', 'n2', 'n3'], seeded('route'))
+  const route = () => new LeaderRouter(['n1', 'n2', 'n3'], seededRandom('route'))
 
   test('an older hint loses', () => {
     const way = route()
-    expect(way.hinted('n1', 'n2', 5)).toBe(true)
-    expect(way.hinted('n3', 'n1', 4)).toBe(false)
+    expect(way.applyHint('n1', 'n2', 5)).toBe(true)
+    expect(way.applyHint('n3', 'n1', 4)).toBe(false)
     expect(way.choose()).toBe('n2')
   })
 
   test('two nodes that name each other do not hold a client', () => {
     const way = route()
-    expect(way.hinted('n1', 'n2', 5)).toBe(true)
-    expect(way.hinted('n2', 'n1', 5)).toBe(false)
-    expect(way.hinted('n1', 'n2', 5)).toBe(false)
+    expect(way.applyHint('n1', 'n2', 5)).toBe(true)
+    expect(way.applyHint('n2', 'n1', 5)).toBe(false)
+    expect(way.applyHint('n1', 'n2', 5)).toBe(false)
     const asked = new Set([way.choose(), way.choose(), way.choose()])
     expect(asked).toEqual(new Set(['n1', 'n2', 'n3']))
   })
 
   test('a silent leader is believed in once more on hearsay, then not in that term', () => {
     const way = route()
-    way.answered('n1', 5)
-    way.silent('n1')
-    expect(way.hinted('n2', 'n1', 5)).toBe(true)
-    way.silent('n1')
-    expect(way.hinted('n3', 'n1', 5)).toBe(false)
-    expect(way.hinted('n3', 'n2', 6)).toBe(true)
+    way.confirmLeader('n1', 5)
+    way.recordTimeout('n1')
+    expect(way.applyHint('n2', 'n1', 5)).toBe(true)
+    way.recordTimeout('n1')
+    expect(way.applyHint('n3', 'n1', 5)).toBe(false)
+    expect(way.applyHint('n3', 'n2', 6)).toBe(true)
   })
 
   test('a node forgets its leader when it campaigns', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { encodeEntry, encodeHard } from '../../../src/modes/raft/entry.ts'
+import { encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
 import { Cluster } from './harness.ts'
 import { Solo, said } from './solo.ts'
 
@@ -7,7 +7,7 @@ const PAPER = { 'pre-vote': 'off', 'check-quorum': 'off', 'lease-refusal': 'off'
 
 /** A disk with the given terms in its log, and a hard state. */
 function disk(term: number, terms: readonly number[], vote: string | null = null): Uint8Array[] {
-  return [encodeHard(term, vote), ...terms.map((entryTerm, i) => encodeEntry(i + 1, entryTerm, { kind: 'noop' }).bytes)]
+  return [encodeHardState(term, vote), ...terms.map((entryTerm, i) => encodeEntry(i + 1, entryTerm, { kind: 'noop' }).bytes)]
 }
 
 describe('disturbances of a cluster', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { decodeRecord, encodeEntry, encodeHard } from '../../../src/modes/raft/entry.ts'
+import { decodeRaftRecord, encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
 import { Cluster } from './harness.ts'
 import { ack, Solo, said } from './solo.ts'
 
@@ -7,7 +7,7 @@ const PAPER = { 'pre-vote': 'off', 'check-quorum': 'off', 'lease-refusal': 'off'
 
 /** A disk with the given terms in its log, and a hard state. */
 function disk(term: number, terms: readonly number[], vote: string | null = null): Uint8Array[] {
-  return [encodeHard(term, vote), ...terms.map((entryTerm, i) => encodeEntry(i + 1, entryTerm, { kind: 'noop' }).bytes)]
+  return [encodeHardState(term, vote), ...terms.map((entryTerm, i) => encodeEntry(i + 1, entryTerm, { kind: 'noop' }).bytes)]
 }
 
 describe('terms and roles (§5.1, §5.2)', () => {
@@ -69,7 +69,7 @@ describe('terms and roles (§5.1, §5.2)', () => {
     const node = new Solo({ settings: PAPER })
     const output = node.tick(700)
     const hard = { kind: 'hard', term: 1, vote: 'n1', lostIn: 0, promiseUs: 0 }
-    expect(output.store.map((record) => decodeRecord(record.bytes))).toEqual([hard])
+    expect(output.store.map((record) => decodeRaftRecord(record.bytes))).toEqual([hard])
     expect(output.send).toEqual([])
     const ask = { type: 'vote', term: 1, lastIndex: 0, lastTerm: 0 }
     expect(output.sendAfter).toEqual([

@@ -13,7 +13,7 @@ function views(cluster: Cluster, asleep: readonly string[] = []): readonly NodeV
 }
 
 function facesOf(nodes: readonly NodeView[]) {
-  return new Map(nodes.map((node) => [node.id, raft.face?.(node, nodes, {})]))
+  return new Map(nodes.map((node) => [node.id, raft.statusRow?.(node, nodes, {})]))
 }
 
 test('roles, the log as runs of terms, and how far each is behind the leader', () => {
@@ -106,7 +106,7 @@ test('an entry that the leader of a newer term does not have yet stays in sight,
 })
 
 test('f of so many servers', () => {
-  expect([1, 2, 3, 4, 5, 7].map((nodes) => raft.tolerates?.(nodes))).toEqual([0, 0, 1, 1, 2, 3])
+  expect([1, 2, 3, 4, 5, 7].map((nodes) => raft.faultTolerance?.(nodes))).toEqual([0, 0, 1, 1, 2, 3])
 })
 
 test('a removed server is an outsider, although its own log still names it as a voter', () => {

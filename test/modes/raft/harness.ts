@@ -1,6 +1,6 @@
 /** A cluster in the virtual world, with the verbs a test wants: call, elect, run until, converge. */
 import type { EndpointId, Operation, OperationResult } from '../../../src/machine/contract.ts'
-import type { LogAnswer, PeekAnswer } from '../../../src/modes/raft/inspect.ts'
+import type { RaftLogPage, RaftPeekResult } from '../../../src/modes/raft/inspect.ts'
 import { VirtualWorld } from './world.ts'
 
 const MS = 1_000
@@ -55,12 +55,12 @@ export class Cluster extends VirtualWorld {
     this.ensureClient(client)
     this.feed(client, [{ kind: 'control', control: { type: 'reach', nodes } }])
   }
-  log(id: EndpointId): LogAnswer['entries'] {
-    return (this.running(id).inspect({ what: 'log' }) as LogAnswer).entries
+  log(id: EndpointId): RaftLogPage['entries'] {
+    return (this.running(id).inspect({ what: 'log' }) as RaftLogPage).entries
   }
 
   peek(id: EndpointId, key: string): string | null {
-    return (this.running(id).inspect({ what: 'peek', key }) as PeekAnswer).value
+    return (this.running(id).inspect({ what: 'peek', key }) as RaftPeekResult).value
   }
   leaders(): EndpointId[] {
     return this.alive().filter((id) => this.status(id).role === 'leader')

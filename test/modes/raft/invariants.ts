@@ -1,6 +1,6 @@
 /** What must hold after every step of every node (paper Figure 3, and durable before reply). Broken ones are collected. */
 import type { EndpointId } from '../../../src/machine/contract.ts'
-import { decodeRecord } from '../../../src/modes/raft/entry.ts'
+import { decodeRaftRecord } from '../../../src/modes/raft/entry.ts'
 import type { RaftStatus } from '../../../src/modes/raft/inspect.ts'
 import type { Letter } from './world.ts'
 
@@ -23,14 +23,14 @@ export class Invariants {
   judgeSend({ from, message }: Letter, synced: readonly Uint8Array[]): void {
     if (message.type === 'vote-reply' && message.granted) {
       const kept = synced.some((bytes) => {
-        const record = decodeRecord(bytes)
+        const record = decodeRaftRecord(bytes)
         return record?.kind === 'hard' && record.term === message.term && record.vote !== null
       })
       if (!kept) this.note(`durable before reply: ${from} granted a vote of term ${message.term} that is not on its disk`)
     }
     if (message.type === 'append-reply' && message.ok && message.index > 0) {
       const kept = synced.some((bytes) => {
-        const record = decodeRecord(bytes)
+        const record = decodeRaftRecord(bytes)
         if (record?.kind === 'snapshot') return record.note.about.index >= message.index
         return record?.kind === 'entry' && record.entry.index === message.index
       })

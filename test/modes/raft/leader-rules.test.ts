@@ -1,10 +1,10 @@
 /** One rule of a leader's lease, transfers and membership changes per test. n1 leads, and the test plays everybody else. */
 import { describe, expect, test } from 'vitest'
 import type { EndpointId, Output } from '../../../src/machine/contract.ts'
-import { encodeEntry, encodeHard } from '../../../src/modes/raft/entry.ts'
-import { Membership, type MembershipParts } from '../../../src/modes/raft/membership.ts'
-import type { Change, PeerMessage, RaftMessage } from '../../../src/modes/raft/messages.ts'
-import { MOST_READS } from '../../../src/modes/raft/read-queues.ts'
+import { encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
+import { Membership, type MembershipFields } from '../../../src/modes/raft/membership.ts'
+import type { MembershipOperation, RaftMessage, RaftPeerMessage } from '../../../src/modes/raft/messages.ts'
+import { MAX_PENDING_READS } from '../../../src/modes/raft/read-queues.ts'
 import { disk } from './made.ts'
 import { ack, Solo, type SoloOptions, said } from './solo.ts'
 
@@ -14,8 +14,8 @@ const read = (request: string): RaftMessage => ({ type: 'read', request, attempt
 const put = (attempt: number): RaftMessage => {
   return { type: 'write', request: `w${attempt}`, attempt, life: 1, session: 1, serial: attempt, f: 'put', key: 'k', value: 'v' }
 }
-const configured = (parts: MembershipParts): Uint8Array[] => [
-  encodeHard(1, null),
+const configured = (parts: MembershipFields): Uint8Array[] => [
+  encodeHardState(1, null),
   encodeEntry(1, 1, { kind: 'members', membership: new Membership(parts) }).bytes,
 ]
 
@@ -37,12 +37,12 @@ function leader(options: SoloOptions = {}, followers: EndpointId[] = ['n2', 'n3'
 /** A heartbeat interval passes, and these followers answer the new round, with the promise that it asks for. */
 function heartbeat(node: Solo, followers: readonly EndpointId[], more: Partial<{ life: number; lost: boolean }> = {}): Output {
   const { term, round, promiseUs } = said(node.tick(100), 'heartbeat').at(-1)?.message ?? { term: 0, round: 0 }
-  const message: PeerMessage = { type: 'heartbeat-reply', term, round, life: 1, lost: false, ...(promiseUs && { promiseUs }), ...more }
+  const message: RaftPeerMessage = { type: 'heartbeat-reply', term, round, life: 1, lost: false, ...(promiseUs && { promiseUs }), ...more }
   return node.step(...followers.map((from) => ({ kind: 'message' as const, from, message })))
 }
 
 /** Asks as a client does that knows the leader's term and configuration. */
-function ask(node: Solo, f: Change, about: EndpointId, request = `${f} ${about}`) {
+function ask(node: Solo, f: MembershipOperation, about: EndpointId, request = `${f} ${about}`) {
   const question = { type: 'change', request, attempt: 1, f, node: about, standby: false } as const
   const answer = (term: number, index: number) => said(node.hear('c9', { ...question, term, index }), 'change-reply')[0]?.message
   const first = answer(0, 0)
@@ -106,9 +106,9 @@ describe('reads', () => {
 
   test('the queue is bounded, and has room again once its reads are answered', () => {
     const node = leader()
-    const flood = (): Output => node.hear('c1', ...Array.from({ length: MOST_READS + 1 }, (_, i) => read(`r${i}`)))
-    expect(said(flood(), 'refusal')).toMatchObject([{ message: { code: 'overloaded', request: `r${MOST_READS}` } }])
-    expect(said(heartbeat(node, ['n2']), 'reply')).toHaveLength(MOST_READS)
+    const flood = (): Output => node.hear('c1', ...Array.from({ length: MAX_PENDING_READS + 1 }, (_, i) => read(`r${i}`)))
+    expect(said(flood(), 'refusal')).toMatchObject([{ message: { code: 'overloaded', request: `r${MAX_PENDING_READS}` } }])
+    expect(said(heartbeat(node, ['n2']), 'reply')).toHaveLength(MAX_PENDING_READS)
     expect(said(flood(), 'refusal')).toHaveLength(1)
   })
 })

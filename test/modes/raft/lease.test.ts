@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { encodeHard } from '../../../src/modes/raft/entry.ts'
+import { encodeHardState } from '../../../src/modes/raft/entry.ts'
 import { ack, Solo, said } from './solo.ts'
 
 const MS = 1_000
@@ -87,7 +87,7 @@ describe('a voter', () => {
   })
 
   test('after a restart neither votes nor campaigns before its longest promise is over', () => {
-    const node = new Solo({ records: [encodeHard(1, null, 900 * MS)], incarnation: 2 })
+    const node = new Solo({ records: [encodeHardState(1, null, 900 * MS)], incarnation: 2 })
     node.tick(700)
     expect(node.status.role).toBe('follower')
     expect(said(node.hear('n3', { ...vote, type: 'pre-vote' }), 'pre-vote-reply')).toEqual([])
@@ -118,8 +118,8 @@ describe('a voter', () => {
   })
 
   test('which never promised anything votes at once after a restart, and its records are as they ever were', () => {
-    expect(encodeHard(3, 'n2', 0)).toEqual(encodeHard(3, 'n2'))
-    const node = new Solo({ records: [encodeHard(1, null)], incarnation: 2 })
+    expect(encodeHardState(3, 'n2', 0)).toEqual(encodeHardState(3, 'n2'))
+    const node = new Solo({ records: [encodeHardState(1, null)], incarnation: 2 })
     expect(said(node.hear('n3', vote), 'vote-reply')).toMatchObject([{ message: { granted: true } }])
   })
 })

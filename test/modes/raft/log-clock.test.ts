@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { LogClock } from '../../../src/modes/raft/log-clock.ts'
 
 const MS = 1_000
 
 test('another node never runs ahead of the leader, and stays behind by the quickest message alone', () => {
-  const random = seeded('log clock')
+  const random = seededRandom('log clock')
   const leader = new LogClock()
-  leader.see(0, 500 * MS)
+  leader.observe(0, 500 * MS)
   const follower = new LogClock()
   let quickestMs = Number.POSITIVE_INFINITY
   for (let nowMs = 500; nowMs < 60_000; nowMs += random.between(1, 500)) {
     const delayMs = random.between(3, 900)
     quickestMs = Math.min(quickestMs, delayMs)
     // Their clocks began at different moments.
-    follower.see(leader.read(nowMs * MS), (nowMs + delayMs + 7_000) * MS)
+    follower.observe(leader.read(nowMs * MS), (nowMs + delayMs + 7_000) * MS)
     const behind = leader.read((nowMs + 5_000) * MS) - follower.read((nowMs + 5_000 + 7_000) * MS)
     expect(behind).toBe(quickestMs)
   }
@@ -22,8 +22,8 @@ test('another node never runs ahead of the leader, and stays behind by the quick
 
 test('it goes on where nothing is heard', () => {
   const clock = new LogClock()
-  clock.see(100, 1_000 * MS)
+  clock.observe(100, 1_000 * MS)
   expect(clock.read(9_000 * MS)).toBe(8_100)
-  clock.see(150, 9_000 * MS)
+  clock.observe(150, 9_000 * MS)
   expect(clock.read(9_000 * MS)).toBe(8_100)
 })

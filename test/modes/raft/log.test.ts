@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { type Command, encodeEntry } from '../../../src/modes/raft/entry.ts'
+import { encodeEntry, type RaftCommand } from '../../../src/modes/raft/entry.ts'
 import { RaftLog } from '../../../src/modes/raft/log.ts'
 
-function write(serial: number, value: string): Command {
+function write(serial: number, value: string): RaftCommand {
   return { kind: 'write', client: 'c1', session: 1, serial, f: 'put', key: 'x', value }
 }
 
@@ -15,7 +15,7 @@ test('a command is the same after it was forgotten, and bytes never move, small 
   expect(log.truncateFrom(2_001)).toBe(1_000)
   append(2_001, 2, 'after the cut')
   for (let index = 1; index <= 2_000; index++) {
-    log.forgetCommand(index)
+    log.evictCommand(index)
     const command = write(index, values[index - 1] ?? '')
     expect(log.commandAt(index)).toEqual(command)
     expect(log.bytesAt(index)).toEqual(encodeEntry(index, 1, command).bytes)
@@ -38,12 +38,12 @@ test('a log that drops its beginning keeps its places, its terms and its digest'
   for (let index = 1; index <= 100; index++) {
     for (const one of [whole, log]) one.append(encodeEntry(index, Math.ceil(index / 10), write(index, `v${index}`)), index)
     log.commitTo(index)
-    if (index % 7 === 0) log.dropUpTo(index - 3)
+    if (index % 7 === 0) log.compactTo(index - 3)
   }
   expect([log.first, log.last, log.lastTerm, log.digestAt(100)]).toEqual([96, 100, 10, whole.digestAt(100)])
   expect([log.termAt(95), log.termAt(94), log.termAt(0), log.digestAt(95)]).toEqual([10, null, null, whole.digestAt(95)])
   expect(log.commandAt(96)).toEqual(write(96, 'v96'))
   expect(() => log.bytesAt(95)).toThrow(/no entry 95/)
   // What may match a log of an older term lies before the beginning.
-  expect([log.lastOfTermAtMost(100, 10), log.lastOfTermAtMost(100, 9), log.lastOfTermAtMost(50, 3)]).toEqual([100, 94, 50])
+  expect([log.findConflictByTerm(100, 10), log.findConflictByTerm(100, 9), log.findConflictByTerm(50, 3)]).toEqual([100, 94, 50])
 })

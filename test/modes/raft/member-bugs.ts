@@ -1,16 +1,16 @@
 /** What each variant that breaks a rule about members does, and the sound node does not. */
 import type { EndpointId } from '../../../src/machine/contract.ts'
-import { encodeEntry, encodeHard } from '../../../src/modes/raft/entry.ts'
-import { Membership, type MembershipParts } from '../../../src/modes/raft/membership.ts'
-import type { Change } from '../../../src/modes/raft/messages.ts'
+import { encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
+import { Membership, type MembershipFields } from '../../../src/modes/raft/membership.ts'
+import type { MembershipOperation } from '../../../src/modes/raft/messages.ts'
 import { ack, Solo, said } from './solo.ts'
 
 const PAPER = { 'pre-vote': 'off', 'check-quorum': 'off', 'lease-refusal': 'off' }
 
 /** n1 of five founders, whose log says that these belong now. */
-function within(bug: string, parts: MembershipParts): Solo {
+function within(bug: string, parts: MembershipFields): Solo {
   const entry = encodeEntry(1, 1, { kind: 'members', membership: new Membership(parts) }).bytes
-  return new Solo({ members: 5, settings: PAPER, bug, records: [encodeHard(1, null), entry] })
+  return new Solo({ members: 5, settings: PAPER, bug, records: [encodeHardState(1, null), entry] })
 }
 
 function campaigns(node: Solo, ...voters: readonly EndpointId[]): boolean {
@@ -21,7 +21,7 @@ function campaigns(node: Solo, ...voters: readonly EndpointId[]): boolean {
 }
 
 /** The leader of five is asked for a change, as a client asks that knows the newest configuration. */
-function ask(node: Solo, f: Change, about: EndpointId): void {
+function ask(node: Solo, f: MembershipOperation, about: EndpointId): void {
   const change = { type: 'change', f, node: about, standby: false, attempt: 1 } as const
   const first = said(node.hear('c1', { ...change, request: `${f} ${about}`, term: 0, index: 0 }), 'change-reply')[0]?.message
   const { term = 0, index = 0 } = first ?? {}

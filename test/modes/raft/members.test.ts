@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import type { EndpointId, OperationResult } from '../../../src/machine/contract.ts'
 import type { FaultView } from '../../../src/modes/mode.ts'
-import { encodeEntry, encodeHard } from '../../../src/modes/raft/entry.ts'
-import { Membership, type MembershipParts } from '../../../src/modes/raft/membership.ts'
+import { encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
+import { Membership, type MembershipFields } from '../../../src/modes/raft/membership.ts'
 import { raft } from '../../../src/modes/raft/raft.ts'
 import { Cluster } from './harness.ts'
 import { Solo, said } from './solo.ts'
@@ -18,7 +18,7 @@ function voters(world: Cluster): readonly EndpointId[] {
   return world.status(world.elect()).voters
 }
 
-function members(index: number, term: number, parts: MembershipParts): Uint8Array {
+function members(index: number, term: number, parts: MembershipFields): Uint8Array {
   return encodeEntry(index, term, { kind: 'members', membership: new Membership(parts) }).bytes
 }
 
@@ -92,12 +92,12 @@ describe('a cluster that grows and shrinks', () => {
       settings: {},
       nodes,
       helpersDown: [],
-      up,
-      open: () => true,
-      linked: () => true,
-      bent: false,
+      isUp: up,
+      isOpen: () => true,
+      isLinked: () => true,
+      isImpaired: false,
     }
-    expect(raft.predict(view)).toMatchObject({ state: 'degraded', spare: 0, why: '1 of 3 down; can lose no more' })
+    expect(raft.predictHealth(view)).toMatchObject({ state: 'degraded', spare: 0, why: '1 of 3 down; can lose no more' })
     expect(world.call('c1', 'put', 'k', 'v')).toMatchObject({ outcome: 'ok' })
   })
 
@@ -118,7 +118,7 @@ describe('a cluster that grows and shrinks', () => {
     { about: 'one that lost its disk once, and was taken in anew,', lostDisk: true },
   ])('M3: $about whose removal is not committed still asks for votes, since its log may be the longest; once it is, no more', (life) => {
     const joint = { voters: ['n2'], outgoing: ['n1', 'n2'], since: { n1: 1 } }
-    const log = [encodeHard(1, null), members(1, 1, joint), members(2, 1, { voters: ['n2'] })]
+    const log = [encodeHardState(1, null), members(1, 1, joint), members(2, 1, { voters: ['n2'] })]
     const node = new Solo({ settings: PAPER, records: log, lostDisk: life.lostDisk })
     expect(node.status.standing).toBe('outsider')
     node.tick(1_000)
@@ -129,7 +129,7 @@ describe('a cluster that grows and shrinks', () => {
   })
 
   test('M4: a learner that was promoted without having heard of it votes when it is asked', () => {
-    const log = [encodeHard(1, null), members(1, 1, { voters: ['n2', 'n3'], learners: ['n1'] })]
+    const log = [encodeHardState(1, null), members(1, 1, { voters: ['n2', 'n3'], learners: ['n1'] })]
     const node = new Solo({ settings: PAPER, records: log })
     expect(node.status.standing).toBe('learner')
     node.hear('n3', { type: 'append', term: 1, prevIndex: 1, prevTerm: 1, commit: 1, entries: [] })
@@ -256,7 +256,7 @@ describe('M7: the lead is handed over', () => {
     const world = new Cluster({ nodes: 3 })
     world.elect()
     expect(change(world, 'transfer', 'n7')).toMatchObject({ outcome: 'fail', why: 'n7 does not vote, so it cannot lead' })
-    const node = new Solo({ records: [encodeHard(3, null), encodeEntry(1, 3, { kind: 'noop' }).bytes] })
+    const node = new Solo({ records: [encodeHardState(3, null), encodeEntry(1, 3, { kind: 'noop' }).bytes] })
     node.hear('n2', { type: 'heartbeat', term: 3, commit: 0, round: 1 })
     for (const old of [{ term: 2 }, { index: 5 }, { indexTerm: 2 }]) {
       node.hear('n2', { type: 'timeout-now', term: 3, index: 1, indexTerm: 3, ...old })

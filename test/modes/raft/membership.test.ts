@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { decode, encode } from '../../../src/machine/codec.ts'
-import { Configurations } from '../../../src/modes/raft/configurations.ts'
+import { ConfigurationHistory } from '../../../src/modes/raft/configurations.ts'
 import { Membership } from '../../../src/modes/raft/membership.ts'
 
 const among = (ids: readonly string[]) => (id: string) => ids.includes(id)
@@ -22,7 +22,7 @@ describe('a majority', () => {
   it('has reached what the slower of both halves has', () => {
     const moves = new Membership({ voters: ['n2', 'n3', 'n4'], outgoing: ['n1', 'n2', 'n3'] })
     const held: Readonly<Record<string, number>> = { n1: 9, n2: 9, n3: 5, n4: 7 }
-    expect(moves.reached((id) => held[id] ?? 0)).toBe(7)
+    expect(moves.quorumValue((id) => held[id] ?? 0)).toBe(7)
   })
 
   it('is nobody where nobody votes', () => {
@@ -33,13 +33,13 @@ describe('a majority', () => {
 describe('a membership on its way', () => {
   it('comes back from bytes as it was', () => {
     const parts = { voters: ['n1', 'n2'], outgoing: ['n1'], learners: ['n3', 'n4'], standbys: ['n4'], since: { n3: 7 } }
-    const read = Membership.read(decode(encode(new Membership(parts).data)))
+    const read = Membership.deserialize(decode(encode(new Membership(parts).serialized)))
     expect(read).toMatchObject(parts)
   })
 
   it.each([[null], [['n1']], [[['n1'], [], [], []]], [[['x'], [], [], [], []]], [[['n1'], [], [], [], [['n1', 'often']]]]])(
     'is not read from %j',
-    (data) => expect(Membership.read(data)).toBeNull(),
+    (data) => expect(Membership.deserialize(data)).toBeNull(),
   )
 })
 
@@ -49,7 +49,7 @@ describe('the memberships of a log', () => {
   const three = new Membership({ voters: ['n1', 'n2', 'n3'] })
 
   it('the newest is in force, until it is cut away', () => {
-    const all = new Configurations(one)
+    const all = new ConfigurationHistory(one)
     all.append(4, two)
     all.append(9, three)
     expect([all.newest, all.index]).toEqual([three, 9])
@@ -60,11 +60,11 @@ describe('the memberships of a log', () => {
   })
 
   it('a snapshot has the one that was in force at its end, and stands for those before', () => {
-    const all = new Configurations(one)
+    const all = new ConfigurationHistory(one)
     all.append(4, two)
     all.append(9, three)
     expect([3, 4, 8, 9].map((index) => all.at(index))).toEqual([one, two, two, three])
-    all.replace(6, two)
+    all.compactTo(6, two)
     expect([all.newest, all.at(7), all.at(2)]).toEqual([three, two, two])
   })
 })

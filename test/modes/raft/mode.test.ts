@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import type { FaultView, NodeView, Settings } from '../../../src/modes/mode.ts'
-import { parseMessage, type RaftMessage } from '../../../src/modes/raft/messages.ts'
+import { parseRaftMessage, type RaftMessage } from '../../../src/modes/raft/messages.ts'
 import { raft } from '../../../src/modes/raft/raft.ts'
-import { readOptions } from '../../../src/modes/raft/settings.ts'
+import { parseRaftOptions } from '../../../src/modes/raft/settings.ts'
 import { findMode, modes } from '../../../src/modes/registry.ts'
 import { Cluster } from './harness.ts'
 import { Solo } from './solo.ts'
@@ -24,7 +24,7 @@ describe('settings', () => {
     ['500ms-1s', 500_000, 1_000_000],
     ['200-200', 200_000, 200_000],
   ])('election=%s', (election, electionMinUs, electionMaxUs) => {
-    expect(readOptions({ election })).toMatchObject({ electionMinUs, electionMaxUs })
+    expect(parseRaftOptions({ election })).toMatchObject({ electionMinUs, electionMaxUs })
   })
 
   test.each([
@@ -36,14 +36,14 @@ describe('settings', () => {
     ['sessions', '0'],
     ['uncommitted-limit', '1gb'],
   ])('%s=%s is refused by name', (name, value) => {
-    expect(() => readOptions({ [name]: value })).toThrow(new RegExp(`^${name}=`))
+    expect(() => parseRaftOptions({ [name]: value })).toThrow(new RegExp(`^${name}=`))
   })
 
   test('every preset and fallback parses, and the paper has all three protections off', () => {
-    for (const preset of Object.values(raft.presets)) expect(() => readOptions(preset)).not.toThrow()
-    expect(readOptions(raft.presets.paper ?? {})).toMatchObject({ preVote: false, checkQuorum: false, leaseRefusal: false })
-    expect(readOptions({})).toMatchObject({ preVote: true, checkQuorum: true, leaseRefusal: true, heartbeatUs: 100_000 })
-    expect(readOptions(raft.presets.fast ?? {})).toMatchObject({ electionMinUs: 150_000, electionMaxUs: 300_000, heartbeatUs: 50_000 })
+    for (const preset of Object.values(raft.presets)) expect(() => parseRaftOptions(preset)).not.toThrow()
+    expect(parseRaftOptions(raft.presets.paper ?? {})).toMatchObject({ preVote: false, checkQuorum: false, leaseRefusal: false })
+    expect(parseRaftOptions({})).toMatchObject({ preVote: true, checkQuorum: true, leaseRefusal: true, heartbeatUs: 100_000 })
+    expect(parseRaftOptions(raft.presets.fast ?? {})).toMatchObject({ electionMinUs: 150_000, electionMaxUs: 300_000, heartbeatUs: 50_000 })
   })
 
   test('a live setting takes effect; a bad or a fixed one is refused aloud and changes nothing', () => {
@@ -73,19 +73,19 @@ describe('bad input', () => {
 
   test('whole messages pass; a missing field, and most junk in a field, does not', () => {
     for (const message of good) {
-      expect(parseMessage(message)).toEqual(message)
+      expect(parseRaftMessage(message)).toEqual(message)
       for (const field of Object.keys(message)) {
-        expect(parseMessage(Object.fromEntries(Object.entries(message).filter(([name]) => name !== field)))).toBe(null)
-        expect(parseMessage({ ...message, [field]: { odd: true } })).toBe(null)
+        expect(parseRaftMessage(Object.fromEntries(Object.entries(message).filter(([name]) => name !== field)))).toBe(null)
+        expect(parseRaftMessage({ ...message, [field]: { odd: true } })).toBe(null)
       }
     }
-    for (const value of [...junk, undefined]) expect(parseMessage(value)).toBe(null)
-    expect(parseMessage({ type: 'toString' })).toBe(null)
-    expect(parseMessage({ type: 'constructor' })).toBe(null)
+    for (const value of [...junk, undefined]) expect(parseRaftMessage(value)).toBe(null)
+    expect(parseRaftMessage({ type: 'toString' })).toBe(null)
+    expect(parseRaftMessage({ type: 'constructor' })).toBe(null)
   })
 
   test('twenty thousand mutated messages neither halt a node nor elect it, and each is counted or answered', () => {
-    const random = seeded('fuzz')
+    const random = seededRandom('fuzz')
     const node = new Solo()
     for (let i = 0; i < 20_000; i++) {
       const message: Record<string, unknown> = { ...random.pick(good) }
@@ -108,11 +108,11 @@ function view(count: number, down: readonly number[], cuts: readonly (readonly [
     !cuts.some(([x, y]) => (a === `n${x}` && b === `n${y}`) || (a === `n${y}` && b === `n${x}`))
   return {
     members,
-    up: (id) => !down.includes(Number(id.slice(1))),
-    open: linked,
-    linked,
+    isUp: (id) => !down.includes(Number(id.slice(1))),
+    isOpen: linked,
+    isLinked: linked,
     helpersDown: [],
-    bent,
+    isImpaired: bent,
     settings: {},
     nodes: [],
   }
@@ -134,34 +134,34 @@ describe('predicted health (f = ⌊(N−1)/2⌋)', () => {
     [2, [1], 'unhealthy', 0],
     [1, [1], 'unhealthy', 0],
   ] as const)('%i voters, %j down: %s, %i to spare', (count, down, state, spare) => {
-    expect(raft.predict(view(count, down))).toMatchObject({ state, spare, uncertain: false })
+    expect(raft.predictHealth(view(count, down))).toMatchObject({ state, spare, uncertain: false })
   })
 
   test('a partition that leaves a majority is degraded; one that leaves none is unhealthy', () => {
     const split = [1, 2].flatMap((a) => [3, 4, 5].map((b) => [a, b] as const))
-    expect(raft.predict(view(5, [], split))).toMatchObject({ state: 'degraded', spare: 0, uncertain: false })
-    expect(raft.predict(view(4, [], [...split.filter(([, b]) => b < 5)]))).toMatchObject({ state: 'unhealthy', uncertain: false })
+    expect(raft.predictHealth(view(5, [], split))).toMatchObject({ state: 'degraded', spare: 0, uncertain: false })
+    expect(raft.predictHealth(view(4, [], [...split.filter(([, b]) => b < 5)]))).toMatchObject({ state: 'unhealthy', uncertain: false })
   })
 
   test('a hub and a ring reach a quorum, but no quorum is linked all round: uncertain', () => {
     const ring = [1, 2, 3, 4, 5].flatMap((a) =>
       [1, 2, 3, 4, 5].filter((b) => b > a && b - a !== 1 && b - a !== 4).map((b) => [a, b] as const),
     )
-    expect(raft.predict(view(5, [], ring))).toMatchObject({ state: 'degraded', uncertain: true, spare: 1 })
+    expect(raft.predictHealth(view(5, [], ring))).toMatchObject({ state: 'degraded', uncertain: true, spare: 1 })
     const hub = [2, 3, 4, 5].flatMap((a) => [2, 3, 4, 5].filter((b) => b > a).map((b) => [a, b] as const))
-    expect(raft.predict(view(5, [], hub))).toMatchObject({ state: 'degraded', uncertain: true, spare: 0 })
+    expect(raft.predictHealth(view(5, [], hub))).toMatchObject({ state: 'degraded', uncertain: true, spare: 0 })
   })
 
   test('while something is bent every prediction is uncertain, and why takes at most ten words', () => {
     for (const down of [[], [1], [1, 2, 3]]) {
-      const health = raft.predict(view(5, down, [], true))
+      const health = raft.predictHealth(view(5, down, [], true))
       expect(health.uncertain).toBe(true)
       expect(health.why.split(' ').length).toBeLessThanOrEqual(10)
     }
   })
 
   test('twenty-five voters with cut links are answered quickly enough to be drawn', () => {
-    expect(raft.predict(view(25, [1], [[2, 3]]))).toMatchObject({ state: 'degraded' })
+    expect(raft.predictHealth(view(25, [1], [[2, 3]]))).toMatchObject({ state: 'degraded' })
   })
 })
 
@@ -180,7 +180,7 @@ function halfOpen(settings: Settings, closed: (from: string, to: string) => bool
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id): NodeView => {
     return { id, state: 'live', status: status(id === 'n1' ? 'leader' : 'follower'), statusAgeMs: 10 }
   })
-  return { ...view(5, []), open, linked: (a, b) => open(a, b) && open(b, a), settings, nodes }
+  return { ...view(5, []), isOpen: open, isLinked: (a, b) => open(a, b) && open(b, a), settings, nodes }
 }
 
 describe('predicted health follows the settings', () => {
@@ -189,34 +189,37 @@ describe('predicted health follows the settings', () => {
   const followerIsDeaf = (_from: string, to: string): boolean => to === 'n5'
 
   test('a leader that hears nobody steps down by check-quorum, and stays without it', () => {
-    expect(raft.predict(halfOpen({}, leaderIsDeaf))).toMatchObject({ state: 'degraded', uncertain: false })
+    expect(raft.predictHealth(halfOpen({}, leaderIsDeaf))).toMatchObject({ state: 'degraded', uncertain: false })
     for (const settings of [PAPER, { 'check-quorum': 'off' }]) {
-      const stuck = raft.predict(halfOpen(settings, leaderIsDeaf))
+      const stuck = raft.predictHealth(halfOpen(settings, leaderIsDeaf))
       expect(stuck).toMatchObject({ state: 'unhealthy', uncertain: false, why: 'n1 leads but hears no majority (check-quorum off)' })
     }
   })
 
   test('those that do not hear the deaf leader elect another one, if they are a majority', () => {
     const cutOff = halfOpen({ 'check-quorum': 'off' }, (from, to) => from === 'n1' || to === 'n1')
-    expect(raft.predict(cutOff)).toMatchObject({ state: 'degraded', uncertain: false })
+    expect(raft.predictHealth(cutOff)).toMatchObject({ state: 'degraded', uncertain: false })
     const twoHearNothing = halfOpen({ 'check-quorum': 'off' }, (from, to) => to === 'n1' || (from === 'n1' && to > 'n3'))
-    expect(raft.predict(twoHearNothing)).toMatchObject({ state: 'unhealthy', uncertain: true })
+    expect(raft.predictHealth(twoHearNothing)).toMatchObject({ state: 'unhealthy', uncertain: true })
   })
 
   test('a follower that hears nobody disturbs only where neither pre-vote nor lease-refusal holds it back', () => {
-    expect(raft.predict(halfOpen(PAPER, followerIsDeaf))).toMatchObject({ state: 'degraded', uncertain: true })
-    expect(raft.predict(halfOpen({ ...PAPER, 'pre-vote': 'on' }, followerIsDeaf))).toMatchObject({ state: 'degraded', uncertain: false })
-    expect(raft.predict(halfOpen({}, followerIsDeaf))).toMatchObject({ state: 'degraded', uncertain: false })
+    expect(raft.predictHealth(halfOpen(PAPER, followerIsDeaf))).toMatchObject({ state: 'degraded', uncertain: true })
+    expect(raft.predictHealth(halfOpen({ ...PAPER, 'pre-vote': 'on' }, followerIsDeaf))).toMatchObject({
+      state: 'degraded',
+      uncertain: false,
+    })
+    expect(raft.predictHealth(halfOpen({}, followerIsDeaf))).toMatchObject({ state: 'degraded', uncertain: false })
   })
 
   test('a leader that hears nobody becomes a candidate that hears nobody: without pre-vote it may keep others from leading', () => {
-    expect(raft.predict(halfOpen({ 'pre-vote': 'off' }, leaderIsDeaf))).toMatchObject({ state: 'degraded', uncertain: true })
-    expect(raft.predict(halfOpen({ 'pre-vote': 'off' }, followerIsDeaf))).toMatchObject({ state: 'degraded', uncertain: false })
+    expect(raft.predictHealth(halfOpen({ 'pre-vote': 'off' }, leaderIsDeaf))).toMatchObject({ state: 'degraded', uncertain: true })
+    expect(raft.predictHealth(halfOpen({ 'pre-vote': 'off' }, followerIsDeaf))).toMatchObject({ state: 'degraded', uncertain: false })
   })
 
   test('two sides that do not hear each other at all disturb nobody', () => {
     const split = halfOpen(PAPER, (from, to) => from > 'n3' !== to > 'n3')
-    expect(raft.predict(split)).toMatchObject({ state: 'degraded', uncertain: false })
+    expect(raft.predictHealth(split)).toMatchObject({ state: 'degraded', uncertain: false })
   })
 })
 
@@ -230,7 +233,7 @@ describe('settings that contradict each other', () => {
     [{ ...raft.presets.paper, reads: 'lease' }, /^reads=lease needs/],
     [{ reads: 'lease', heartbeat: '180ms' }, /^a lease would last 180ms .*heartbeat=180ms must be shorter$/],
   ])('%j is refused with the reason', (settings, why) => {
-    expect(raft.refuse?.(settings, 5)).toMatch(why)
+    expect(raft.validateSettings?.(settings, 5)).toMatch(why)
   })
 
   test('defaults and presets fit', () => {
@@ -241,7 +244,7 @@ describe('settings that contradict each other', () => {
       { reads: 'lease' },
       { ...raft.presets.fast, reads: 'lease' },
     ])
-      expect(raft.refuse?.(preset, 5)).toBe(null)
+      expect(raft.validateSettings?.(preset, 5)).toBe(null)
   })
 })
 
@@ -338,11 +341,11 @@ describe('what the lab sees', () => {
   test('events read as sentences, and those for views only do not', () => {
     const world = new Cluster({ nodes: 3 })
     const lead = world.elect()
-    const lines = world.events.map((event) => raft.describe(event.node, event))
+    const lines = world.events.map((event) => raft.describeEvent(event.node, event))
     expect(lines).toContain(`${lead} became leader, term ${world.maxTerm()}`)
     expect(world.events.some((event) => event.type === 'commit')).toBe(true)
-    expect(raft.describe('n1', { type: 'commit', from: 1, to: 1, term: 1 })).toBe(null)
-    expect(raft.describe('n1', { type: 'entries-overwritten', from: 4, count: 1, byTerm: 3 })).toContain('1 entry')
+    expect(raft.describeEvent('n1', { type: 'commit', from: 1, to: 1, term: 1 })).toBe(null)
+    expect(raft.describeEvent('n1', { type: 'entries-overwritten', from: 4, count: 1, byTerm: 3 })).toContain('1 entry')
   })
 
   test('every answer to inspect is at most 64 KB of plain data, and looking changes nothing', () => {
@@ -360,6 +363,6 @@ describe('what the lab sees', () => {
 })
 
 test('slow elections are no finding: the time until health may show follows their timeout', () => {
-  expect(raft.settlesMs?.({ election: '1s-2s' })).toBe(20_000)
-  expect(raft.settlesMs?.({})).toBe(6_000)
+  expect(raft.settleTimeMs?.({ election: '1s-2s' })).toBe(20_000)
+  expect(raft.settleTimeMs?.({})).toBe(6_000)
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Input, Operation } from '../../../src/machine/contract.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import type { ClientMessage } from '../../../src/modes/led/messages.ts'
 import { RaftClient } from '../../../src/modes/raft/client.ts'
 
@@ -13,7 +13,7 @@ interface Played {
 
 /** So many reads, one after the other, and a node that answers everything after this long; or refuses everything; or never gets the first attempt. */
 function play(reads: number, tookUs: number, does: 'answer' | 'refuse' | 'miss the first'): Played {
-  const client = new RaftClient({ id: 'c1', nodes: ['n1'], settings: {}, random: seeded('patience') })
+  const client = new RaftClient({ id: 'c1', nodes: ['n1'], settings: {}, random: seededRandom('patience') })
   const onTheWay: { readonly atUs: number; readonly ask: ClientMessage }[] = []
   const sent: number[] = []
   const endsUs: number[] = []

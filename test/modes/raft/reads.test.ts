@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Output } from '../../../src/machine/contract.ts'
-import { encodeEntry, encodeHard } from '../../../src/modes/raft/entry.ts'
+import { encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
 import { Cluster } from './harness.ts'
 import { ack, Solo, said } from './solo.ts'
 
@@ -139,7 +139,7 @@ describe('reads at a follower', () => {
   })
 
   test('without a leader it refuses at once; when the asked one cannot say, it refuses', () => {
-    const alone = new Solo({ records: [encodeHard(1, null)] })
+    const alone = new Solo({ records: [encodeHardState(1, null)] })
     expect(said(alone.hear('c1', read('r1')), 'refusal')).toMatchObject([{ message: { code: 'no-leader', definite: true, leader: null } }])
     const node = follower()
     node.hear('c1', read('r1'))

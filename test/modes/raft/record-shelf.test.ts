@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { seeded } from '../../../src/machine/random.ts'
-import { Column } from '../../../src/modes/raft/column.ts'
-import { RecordShelf } from '../../../src/modes/raft/record-shelf.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import { NumberColumn } from '../../../src/modes/raft/column.ts'
+import { RecordSlabs } from '../../../src/modes/raft/record-shelf.ts'
 
 test('a shelf reads what was put on it, whatever was cut or dropped between, as an array does', () => {
-  const random = seeded('shelf')
-  const shelf = new RecordShelf()
-  const column = new Column()
+  const random = seededRandom('shelf')
+  const shelf = new RecordSlabs()
+  const column = new NumberColumn()
   const model: { readonly bytes: Uint8Array; readonly number: number }[] = []
   /** Places before this one are dropped. */
   let first = 0
@@ -14,20 +14,20 @@ test('a shelf reads what was put on it, whatever was cut or dropped between, as 
     if (random.chance(0.002)) {
       const length = random.between(first, model.length)
       model.length = length
-      shelf.cut(length)
-      column.cut(length)
+      shelf.truncate(length)
+      column.truncate(length)
     }
     if (random.chance(0.002)) {
       first = random.between(first, model.length)
-      shelf.drop(first)
-      column.drop(first)
+      shelf.dropBefore(first)
+      column.dropBefore(first)
     }
     if (random.chance(0.000_2)) {
       const length = model.length + random.between(0, 10_000)
       while (model.length < length) model.push({ bytes: new Uint8Array(), number: 0 })
       first = length
-      shelf.restart(length)
-      column.restart(length)
+      shelf.resetTo(length)
+      column.resetTo(length)
     }
     // Empty, small, just beyond what shares a slab, and larger than one.
     const size = random.pick([
@@ -58,11 +58,11 @@ test('a shelf reads what was put on it, whatever was cut or dropped between, as 
 })
 
 test('what was cut may still be looked at: nothing is written over it', () => {
-  const shelf = new RecordShelf()
+  const shelf = new RecordSlabs()
   shelf.push(Uint8Array.of(1, 1))
   shelf.push(Uint8Array.of(2, 2))
   const seen = shelf.at(1)
-  shelf.cut(1)
+  shelf.truncate(1)
   shelf.push(Uint8Array.of(3, 3))
   expect([[...(seen ?? [])], [...(shelf.at(1) ?? [])]]).toEqual([
     [2, 2],
@@ -71,12 +71,12 @@ test('what was cut may still be looked at: nothing is written over it', () => {
 })
 
 test('memory falls with what is dropped', () => {
-  const shelf = new RecordShelf()
+  const shelf = new RecordSlabs()
   const record = new Uint8Array(100)
   for (let i = 0; i < 10_000; i++) shelf.push(record)
   const buffers = (): number => new Set(Array.from({ length: 10_000 }, (_, i) => shelf.at(i)?.buffer)).size
   const before = buffers()
-  shelf.drop(9_990)
+  shelf.dropBefore(9_990)
   expect(before).toBeGreaterThan(10)
   // One buffer with the last records, and undefined for the others.
   expect(buffers()).toBe(2)

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import type { Output } from '../../../src/machine/contract.ts'
-import { encodeEntry, encodeHard } from '../../../src/modes/raft/entry.ts'
-import { Progress } from '../../../src/modes/raft/progress.ts'
-import { quorumOf, reachedBy } from '../../../src/modes/raft/quorum.ts'
+import { encodeEntry, encodeHardState } from '../../../src/modes/raft/entry.ts'
+import { FollowerProgress } from '../../../src/modes/raft/progress.ts'
+import { highestReachedBy, quorumSize } from '../../../src/modes/raft/quorum.ts'
 import { Cluster } from './harness.ts'
 import { ack, Solo, said } from './solo.ts'
 
@@ -13,7 +13,7 @@ function entry(index: number, term: number): Uint8Array {
 }
 
 function disk(term: number, terms: readonly number[]): Uint8Array[] {
-  return [encodeHard(term, null), ...terms.map((entryTerm, i) => entry(i + 1, entryTerm))]
+  return [encodeHardState(term, null), ...terms.map((entryTerm, i) => entry(i + 1, entryTerm))]
 }
 
 function put(node: Solo, serial: number, value = 'v', session = 2): Output {
@@ -295,7 +295,7 @@ describe('R7: quorum arithmetic', () => {
     [5, 3],
     [9, 5],
   ])('of %i voters %i are a quorum', (voters, quorum) => {
-    expect(quorumOf(voters)).toBe(quorum)
+    expect(quorumSize(voters)).toBe(quorum)
   })
 
   test.each([
@@ -306,18 +306,18 @@ describe('R7: quorum arithmetic', () => {
     [[4], 1, 4],
     [[4, 2], 2, 2],
   ])('of %j, %i have reached %i', (values, needed, reached) => {
-    expect(reachedBy(values, needed)).toBe(reached)
+    expect(highestReachedBy(values, needed)).toBe(reached)
   })
 })
 
 describe('progress', () => {
   test('the window refuses to grow over its cap', () => {
-    const peer = new Progress('n2', 1)
-    peer.acknowledged(0, 1)
-    peer.sent(1, 10, 2)
-    peer.sent(2, 10, 2)
-    expect(peer.mayAppend(2, 1_000)).toBe(false)
-    expect(() => peer.sent(3, 10, 2)).toThrow(/over its cap/)
+    const peer = new FollowerProgress('n2', 1)
+    peer.handleAck(0, 1)
+    peer.recordSent(1, 10, 2)
+    peer.recordSent(2, 10, 2)
+    expect(peer.canAppend(2, 1_000)).toBe(false)
+    expect(() => peer.recordSent(3, 10, 2)).toThrow(/over its cap/)
   })
 })
 

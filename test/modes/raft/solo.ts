@@ -2,9 +2,9 @@
 import { decode, encode } from '../../../src/machine/codec.ts'
 import type { EndpointId, Input, Machine, Output, Send } from '../../../src/machine/contract.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import type { LogAnswer, PeekAnswer, RaftStatus } from '../../../src/modes/raft/inspect.ts'
-import type { PeerMessage, RaftMessage } from '../../../src/modes/raft/messages.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import type { RaftLogPage, RaftPeekResult, RaftStatus } from '../../../src/modes/raft/inspect.ts'
+import type { RaftMessage, RaftPeerMessage } from '../../../src/modes/raft/messages.ts'
 import { raft } from '../../../src/modes/raft/raft.ts'
 
 const MS = 1_000
@@ -32,7 +32,7 @@ export class Solo {
     this.bulk = [...(options.bulk ?? [])]
     const settings = options.settings ?? {}
     const members = nodeIds(options.members ?? 3)
-    this.machine = raft.createNode({ id: 'n1', members, settings, bug: options.bug ?? 'none', random: seeded('solo') })
+    this.machine = raft.createNode({ id: 'n1', members, settings, bug: options.bug ?? 'none', random: seededRandom('solo') })
     const { lostDisk = false, incarnation = 1 } = options
     this.last = this.step({ kind: 'start', log: [...this.records], bulk: [...this.bulk], lostDisk, incarnation })
   }
@@ -77,8 +77,8 @@ export class Solo {
     return this.machine.inspect({ what: 'status' }) as RaftStatus
   }
 
-  log(): LogAnswer['entries'] {
-    return (this.machine.inspect({ what: 'log' }) as LogAnswer).entries
+  log(): RaftLogPage['entries'] {
+    return (this.machine.inspect({ what: 'log' }) as RaftLogPage).entries
   }
 
   /** The terms of the log, oldest first: the pictures of the paper. */
@@ -87,7 +87,7 @@ export class Solo {
   }
 
   peek(key: string): string | null {
-    return (this.machine.inspect({ what: 'peek', key }) as PeekAnswer).value
+    return (this.machine.inspect({ what: 'peek', key }) as RaftPeekResult).value
   }
 }
 
@@ -101,6 +101,6 @@ export function said<T extends RaftMessage['type']>(
 }
 
 /** A good append-reply, to be varied. */
-export function ack(term: number, index: number, more: Partial<Extract<PeerMessage, { type: 'append-reply' }>> = {}): PeerMessage {
+export function ack(term: number, index: number, more: Partial<Extract<RaftPeerMessage, { type: 'append-reply' }>> = {}): RaftPeerMessage {
   return { type: 'append-reply', term, ok: true, index, hintIndex: 0, hintTerm: 0, life: 1, lost: false, ...more }
 }

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeView } from '../../../src/modes/mode.ts'
 import type { RaftStatus } from '../../../src/modes/raft/inspect.ts'
-import { RaftWatch } from '../../../src/modes/raft/watch.ts'
+import { RaftLiveInvariants } from '../../../src/modes/raft/watch.ts'
 import { figure8 } from './figure-8.ts'
 import { watchedFor } from './watched.ts'
 
@@ -50,8 +50,8 @@ function view(id: string, more: Partial<RaftStatus> = {}): NodeView {
 
 /** Looks at each list of nodes in turn; the rows by name. */
 function rowsAfter(...looks: readonly (readonly NodeView[])[]): ReadonlyMap<string, { holds: boolean | null; why: string }> {
-  const watch = new RaftWatch()
-  for (const nodes of looks) watch.look(nodes)
+  const watch = new RaftLiveInvariants()
+  for (const nodes of looks) watch.checkStatuses(nodes)
   return new Map(watch.rows().map((row) => [row.name, row]))
 }
 
@@ -160,9 +160,9 @@ describe('by what nodes say', () => {
   })
 
   test('memory stays bounded over a long run', () => {
-    const watch = new RaftWatch()
+    const watch = new RaftLiveInvariants()
     for (let i = 1; i <= 6_000; i++)
-      watch.look([
+      watch.checkStatuses([
         view('n1', {
           last: i,
           commit: i,

@@ -1,7 +1,7 @@
 /** A small cluster under faults in virtual time, and the live watch over it as the lab has it: a look at every node's status, a few times a second. */
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import type { NodeView } from '../../../src/modes/mode.ts'
-import { RaftWatch } from '../../../src/modes/raft/watch.ts'
+import { RaftLiveInvariants } from '../../../src/modes/raft/watch.ts'
 import { Cluster } from './harness.ts'
 
 export const PAPER = { 'pre-vote': 'off', 'check-quorum': 'off', 'lease-refusal': 'off' }
@@ -18,7 +18,7 @@ export interface Weather {
 export function watchedFor({ bug, seed, nodes = 5 }: Weather): ReadonlyMap<string, string> {
   const cluster = new Cluster({ nodes, bug, seed: String(seed), settings: PAPER, loss: 0.05, jitterMs: 20, latencyMs: 1 })
   const onlooker = new Onlooker(cluster)
-  const random = seeded(`weather/${seed}`)
+  const random = seededRandom(`weather/${seed}`)
   for (let turn = 0; turn < TURNS; turn++) {
     disturb(cluster, random.between(0, 6), random.pick(cluster.ids))
     const via = random.pick(cluster.alive())
@@ -34,7 +34,7 @@ export function watchedFor({ bug, seed, nodes = 5 }: Weather): ReadonlyMap<strin
 /** Sees of a cluster what the lab sees: what nodes said since the last look, and how they stand. */
 export class Onlooker {
   readonly #cluster: Cluster
-  readonly #watch = new RaftWatch()
+  readonly #watch = new RaftLiveInvariants()
   #heard = 0
 
   constructor(cluster: Cluster) {
@@ -43,9 +43,9 @@ export class Onlooker {
 
   look(): void {
     const { events } = this.#cluster
-    for (const event of events.slice(this.#heard)) this.#watch.hear(event.node, event)
+    for (const event of events.slice(this.#heard)) this.#watch.onEvent(event.node, event)
     this.#heard = events.length
-    this.#watch.look(viewsOf(this.#cluster))
+    this.#watch.checkStatuses(viewsOf(this.#cluster))
   }
 
   /** The names of the rows that turned red, with their evidence. */

@@ -6,7 +6,7 @@ import { AssertionFailed } from '../../../src/machine/assert.ts'
 import { decode, encode } from '../../../src/machine/codec.ts'
 import type { EndpointId, Input, Machine, OperationResult, Output, Send, Stream } from '../../../src/machine/contract.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { type Random, seeded } from '../../../src/machine/random.ts'
+import { type Random, seededRandom } from '../../../src/machine/random.ts'
 import type { RaftStatus } from '../../../src/modes/raft/inspect.ts'
 import type { RaftMessage } from '../../../src/modes/raft/messages.ts'
 import { raft } from '../../../src/modes/raft/raft.ts'
@@ -85,8 +85,8 @@ export class VirtualWorld {
     this.world = world
     this.ids = nodeIds(world.nodes ?? 3)
     this.founders = this.ids
-    this.random = seeded(`net/${world.seed ?? 1}`)
-    this.dropping = seeded(`drop/${world.seed ?? 1}`)
+    this.random = seededRandom(`net/${world.seed ?? 1}`)
+    this.dropping = seededRandom(`drop/${world.seed ?? 1}`)
     for (const id of this.ids) this.seats.set(id, emptySeat())
     for (const id of this.ids) this.boot(id)
   }
@@ -300,7 +300,7 @@ export class VirtualWorld {
     const seat = this.seat(id)
     seat.life++
     const bug = typeof this.world.bug === 'string' ? this.world.bug : (this.world.bug?.[id] ?? 'none')
-    const random = seeded(`${this.world.seed ?? 1}/${id}/${seat.life}`)
+    const random = seededRandom(`${this.world.seed ?? 1}/${id}/${seat.life}`)
     seat.machine = raft.createNode({ id, members: this.founders, settings: this.world.settings ?? {}, bug, random })
     seat.asleep = false
     const [log, bulk] = STREAMS.map((stream) => {
@@ -314,7 +314,7 @@ export class VirtualWorld {
   protected ensureClient(id: EndpointId): void {
     if (this.clients.has(id)) return
     const seat = emptySeat()
-    const random = seeded(`${this.world.seed ?? 1}/${id}`)
+    const random = seededRandom(`${this.world.seed ?? 1}/${id}`)
     seat.machine = raft.createClient({ id, nodes: this.founders, settings: this.world.settings ?? {}, random })
     this.clients.set(id, seat)
     this.feed(id, [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 }])

@@ -1,6 +1,6 @@
 /** What people read about a write that got no answer. */
 import { expect, test } from 'vitest'
-import { tellsTheSame } from '../../../src/sim/transcript/earlier-words.ts'
+import { rowsMatch } from '../../../src/sim/transcript/earlier-words.ts'
 import { playTranscript } from '../../../src/sim/transcript/play.ts'
 
 function fates(...commands: readonly string[]): readonly string[] {
@@ -29,7 +29,7 @@ test('one that was answered in time is no news, also after everybody restarted',
 
 test('transcripts from before these rows still hold, and wrong ones do not', () => {
   const today = ['n2 committed "put a 1" as the leader', 'n1 deleted "put a 2": not committed']
-  expect(tellsTheSame(['n1 dropped 1 entry from 4 on, overwritten by term 2'], today)).toBe(true)
-  expect(tellsTheSame(['n3 dropped 1 entry from 4 on, overwritten by term 2'], today)).toBe(false)
-  expect(tellsTheSame(['n3 committed "put a 1" as the leader', today[1] ?? ''], today)).toBe(false)
+  expect(rowsMatch(['n1 dropped 1 entry from 4 on, overwritten by term 2'], today)).toBe(true)
+  expect(rowsMatch(['n3 dropped 1 entry from 4 on, overwritten by term 2'], today)).toBe(false)
+  expect(rowsMatch(['n3 committed "put a 1" as the leader', today[1] ?? ''], today)).toBe(false)
 })

@@ -2,24 +2,29 @@
 import { describe, expect, test } from 'vitest'
 import type { Input, Message, Output } from '../../../src/machine/contract.ts'
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { seeded } from '../../../src/machine/random.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
 import { observeSituations } from '../../../src/machine/situations.ts'
 import { ShardClient } from '../../../src/modes/sharded/client.ts'
-import { withKeys, withRows } from '../../../src/modes/sharded/directory.ts'
-import { type Kept, NOTHING_KEPT, readKept, writeKept } from '../../../src/modes/sharded/kept.ts'
-import type { Orders, Step } from '../../../src/modes/sharded/orders.ts'
-import { Recovery } from '../../../src/modes/sharded/recovery.ts'
-import { firstMap, type ShardMap } from '../../../src/modes/sharded/shard-map.ts'
+import { addDirectoryKeys, mergeDirectoryEntries } from '../../../src/modes/sharded/directory.ts'
+import {
+  EMPTY_CONTROLLER_STATE,
+  parseControllerState,
+  type ShardControllerState,
+  serializeControllerState,
+} from '../../../src/modes/sharded/kept.ts'
+import type { GroupCommandSender, GroupCommandStep } from '../../../src/modes/sharded/orders.ts'
+import { ShardMapRecovery } from '../../../src/modes/sharded/recovery.ts'
+import { initialShardMap, type ShardMap } from '../../../src/modes/sharded/shard-map.ts'
 import { situations } from '../../../src/modes/sharded/situations.ts'
 import { LoneController } from './lone-controller.ts'
 
-const RANGES = firstMap('range', ['g1', 'g2'])
-const ROWS = withKeys(firstMap('directory', ['g1', 'g2']), ['city'], 'directory')
+const RANGES = initialShardMap('range', ['g1', 'g2'])
+const ROWS = addDirectoryKeys(initialShardMap('directory', ['g1', 'g2']), ['city'], 'directory')
 const MOVE = { type: 'change', request: 'c1.a.1', attempt: 1, version: 1, f: 'move', key: 'p0', value: 'g2' }
 const SPLIT = { ...MOVE, request: 'c1.a.2', f: 'split', key: 'p2', value: 'ch' }
 
-function controllerWith(map: ShardMap, kept: Partial<Kept> = {}): LoneController {
-  return new LoneController(map === ROWS ? 'directory' : 'range', writeKept({ ...NOTHING_KEPT, map, ...kept }))
+function controllerWith(map: ShardMap, kept: Partial<ShardControllerState> = {}): LoneController {
+  return new LoneController(map === ROWS ? 'directory' : 'range', serializeControllerState({ ...EMPTY_CONTROLLER_STATE, map, ...kept }))
 }
 
 describe('the controller', () => {
@@ -38,23 +43,26 @@ describe('the controller', () => {
   test('begins a change only under the version that it names, so a late copy of an old request does nothing', () => {
     const lone = controllerWith({ ...RANGES, version: 2 })
     expect(lone.answer(MOVE)).toMatchObject([{ state: 'ask-again', version: 2 }])
-    expect(readKept(lone.kept).moves).toEqual([])
+    expect(parseControllerState(lone.kept).moves).toEqual([])
   })
 
   test('stores the name of a request, and does not begin it again once it is done', () => {
     const first = controllerWith(RANGES, { begun: ['c2.a.1'] })
     first.answer(MOVE)
-    const { begun } = readKept(first.kept)
+    const { begun } = parseControllerState(first.kept)
     expect(begun).toEqual(['c2.a.1', MOVE.request])
     const successor = controllerWith(RANGES, { begun })
     expect(successor.answer(MOVE)).toMatchObject([{ state: 'done' }])
-    expect(readKept(successor.kept).moves).toEqual([])
+    expect(parseControllerState(successor.kept).moves).toEqual([])
   })
 
   test('tells nobody of a part that its group has not opened', () => {
     const wantsMap = { type: 'map-wanted', version: 0 }
     const wantsRow = { type: 'row-wanted', request: 'c1.a.1', key: 'city', f: 'put' }
-    const told = (kept: Partial<Kept>) => [controllerWith(RANGES, kept).answer(wantsMap), controllerWith(ROWS, kept).answer(wantsRow)]
+    const told = (kept: Partial<ShardControllerState>) => [
+      controllerWith(RANGES, kept).answer(wantsMap),
+      controllerWith(ROWS, kept).answer(wantsRow),
+    ]
     expect(told({})).toMatchObject([[{ type: 'shard-map' }], [{ type: 'shard-map' }]])
     expect(told({ fresh: ['p0'] })).toEqual([[], []])
   })
@@ -71,33 +79,39 @@ describe('the controller', () => {
     expect([beginsMove([]), beginsMove(['p0'])]).toEqual([true, false])
   })
 
-  test.each<[string, Partial<Kept>]>([
+  test.each<[string, Partial<ShardControllerState>]>([
     ['opening', { fresh: ['p0'] }],
     ['move', { moves: [['p0', 'g2']] }],
     ['split', { reshape: { f: 'part-split', id: 'p2', next: 'p26', to: 'ch' } }],
   ])('sends the orders of an unfinished %s anew when it is elected again', (_, kept) => {
     const lone = controllerWith(RANGES, kept)
     const { ordered } = lone
-    lone.controller.begin(lone.kept, false)
+    lone.controller.activate(lone.kept, false)
     lone.controller.decide()
     expect([ordered, lone.ordered]).toEqual([1, 2])
   })
 })
 
 test('a recovery that claims anew ignores the answers to its earlier claim', () => {
-  const steps: Step[] = []
-  const orders = { give: (step: Step) => steps.push(step) } as unknown as Orders
-  const terms = { placement: 'range', all: ['g1', 'g2'], replicas: 3 } as const
-  const recovery = new Recovery({ orders, terms, first: terms.all, by: 'a', done: () => undefined })
-  steps[0]?.after(JSON.stringify({ newest: 1_000_007 }))
-  steps[1]?.after(JSON.stringify({ open: [], frozen: [], coming: [] }))
-  expect(steps.map(({ order }) => order.version)).toEqual([1_000_000, 1_000_000, 2_000_000, 2_000_000])
+  const steps: GroupCommandStep[] = []
+  const orders = { submit: (step: GroupCommandStep) => steps.push(step) } as unknown as GroupCommandSender
+  const terms = { placement: 'range', allGroups: ['g1', 'g2'], replicas: 3 } as const
+  const recovery = new ShardMapRecovery({
+    commandSender: orders,
+    layout: terms,
+    initialGroups: terms.allGroups,
+    by: 'a',
+    done: () => undefined,
+  })
+  steps[0]?.onDone(JSON.stringify({ newest: 1_000_007 }))
+  steps[1]?.onDone(JSON.stringify({ open: [], frozen: [], coming: [] }))
+  expect(steps.map(({ command: order }) => order.version)).toEqual([1_000_000, 1_000_000, 2_000_000, 2_000_000])
   expect(recovery.waitsFor).toEqual(['g1', 'g2'])
 })
 
 describe('a client', () => {
   function clientWith(placement: string) {
-    const client = new ShardClient({ id: 'c1', nodes: nodeIds(6), settings: { placement }, random: seeded(1) })
+    const client = new ShardClient({ id: 'c1', nodes: nodeIds(6), settings: { placement }, random: seededRandom(1) })
     const step = (input: Input): Output => client.step({ nowUs: 0, wallMs: 0, inputs: [input] })
     step({ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 })
     return { client, step, hear: (message: Message) => step({ kind: 'message', from: 'v0', message }) }
@@ -108,7 +122,7 @@ describe('a client', () => {
     for (const version of [3, 2]) hear({ type: 'shard-map', map: { ...RANGES, version } } as Message)
     expect(client.inspect({ what: 'status' })).toMatchObject({ version: 3 })
     const moved = { ...ROWS, version: 2, parts: ROWS.parts.map((row) => ({ ...row, group: 'g2' })) }
-    expect([withRows(ROWS, moved), withRows(moved, ROWS)]).toEqual([moved, moved])
+    expect([mergeDirectoryEntries(ROWS, moved), mergeDirectoryEntries(moved, ROWS)]).toEqual([moved, moved])
   })
 
   test('does not take the answer to an earlier read for that of the next one', () => {

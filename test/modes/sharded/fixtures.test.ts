@@ -1,8 +1,8 @@
 /** Small tables as lectures on sharding have them, with the result that each must have. */
 import { describe, expect, test } from 'vitest'
-import { positionOf } from '../../../src/modes/position.ts'
-import { MOST_KEYS, whyFull, withKeys } from '../../../src/modes/sharded/directory.ts'
-import { assign, type Placement, partsOf, partWith, placeOf } from '../../../src/modes/sharded/placement.ts'
+import { ringPositionOf } from '../../../src/modes/position.ts'
+import { addDirectoryKeys, MAX_DIRECTORY_KEYS, whyDirectoryFull } from '../../../src/modes/sharded/directory.ts'
+import { assignShards, findShard, initialShards, keyPosition, type Placement } from '../../../src/modes/sharded/placement.ts'
 import type { ShardMap } from '../../../src/modes/sharded/shard-map.ts'
 
 const PRODUCTS = { WIDGET: 118, GIZMO: 88, TRINKET: 37, THINGAMAJIG: 18, DOODAD: 60, TCHOTCHKE: 999 }
@@ -13,16 +13,16 @@ const THREE = ['g1', 'g2', 'g3']
 
 /** The group of each key before and after a third group comes, with the parts that are there from the start. */
 function movers(placement: Placement, keys: readonly string[]): readonly string[] {
-  const parts = partsOf(placement).map((part) => ({ ...part, group: null as string | null }))
-  const before = assign(placement, parts, TWO)
+  const parts = initialShards(placement).map((part) => ({ ...part, group: null as string | null }))
+  const before = assignShards(placement, parts, TWO)
   const given = parts.map((part, i) => ({ ...part, group: before[i] ?? null }))
-  const after = assign(placement, given, THREE)
-  const at = (key: string): number => parts.findIndex(({ id }) => id === partWith(parts, placeOf(key, placement))?.id)
+  const after = assignShards(placement, given, THREE)
+  const at = (key: string): number => parts.findIndex(({ id }) => id === findShard(parts, keyPosition(key, placement))?.id)
   return keys.filter((key) => before[at(key)] !== after[at(key)])
 }
 
 function directoryOf(keys: readonly string[], placement: Placement = 'directory', groups = TWO): ShardMap {
-  return withKeys({ version: 1, groups, parts: [] }, keys, placement)
+  return addDirectoryKeys({ version: 1, groups, parts: [] }, keys, placement)
 }
 
 describe('ranges', () => {
@@ -31,7 +31,7 @@ describe('ranges', () => {
     { from: '050', to: '100', name: 'middle' },
     { from: '100', to: null, name: 'dear' },
   ]
-  const rangeOf = (price: number): string | undefined => partWith(ranges, price.toFixed(3).padStart(7, '0'))?.name
+  const rangeOf = (price: number): string | undefined => findShard(ranges, price.toFixed(3).padStart(7, '0'))?.name
 
   test('each price is in its range', () => {
     const found = Object.entries(PRODUCTS).map(([product, price]) => `${product} ${rangeOf(price)}`)
@@ -43,9 +43,9 @@ describe('ranges', () => {
   })
 
   test('a range need not be even: of six products four are in the first third of the hashes', () => {
-    const places = Object.keys(PRODUCTS).map((product) => placeOf(product, 'hash-range'))
+    const places = Object.keys(PRODUCTS).map((product) => keyPosition(product, 'hash-range'))
     const rows = places.map((from) => ({ from, group: null }))
-    expect([...assign('hash-range', rows, THREE)].sort()).toEqual(['g1', 'g1', 'g1', 'g1', 'g2', 'g3'])
+    expect([...assignShards('hash-range', rows, THREE)].sort()).toEqual(['g1', 'g1', 'g1', 'g1', 'g2', 'g3'])
   })
 })
 
@@ -58,14 +58,14 @@ describe('keys that move when a third group comes', () => {
   test('words have the hash of the ring', () => {
     expect(movers('mod', Object.keys(PRODUCTS))).toEqual(['GIZMO', 'TRINKET', 'THINGAMAJIG', 'DOODAD', 'TCHOTCHKE'])
     expect(movers('mod', ['A', 'B', 'C', 'D'])).toEqual(['A', 'B', 'D'])
-    expect(USERS.filter((user) => positionOf(user) % 2 !== positionOf(user) % 3)).toEqual(['102', '103', '104'])
+    expect(USERS.filter((user) => ringPositionOf(user) % 2 !== ringPositionOf(user) % 3)).toEqual(['102', '103', '104'])
   })
 
   test('modulo moves 675 of k0 to k999', () => expect(movers('mod', KEYS)).toHaveLength(675))
 
   test('a directory of 1,000 keys moves the 333 that the new group needs', () => {
     const { parts } = directoryOf(KEYS)
-    const owners = assign('directory', parts, THREE)
+    const owners = assignShards('directory', parts, THREE)
     expect(parts.filter(({ group }, i) => group !== owners[i])).toHaveLength(333)
     expect(THREE.map((group) => owners.filter((one) => one === group).length)).toEqual([334, 333, 333])
   })
@@ -82,16 +82,16 @@ describe('a directory', () => {
   test('a new key goes to the group with the fewest keys; in turn, to the next one, however full', () => {
     const map = directoryOf(['A', 'B', 'C'])
     const uneven = { ...map, parts: map.parts.map((part) => ({ ...part, group: 'g2' })) }
-    expect(groupsOf(withKeys(uneven, ['D', 'E'], 'directory'))).toMatchObject({ D: 'g1', E: 'g1' })
-    expect(groupsOf(withKeys(uneven, ['D', 'E'], 'round-robin'))).toMatchObject({ D: 'g2', E: 'g1' })
+    expect(groupsOf(addDirectoryKeys(uneven, ['D', 'E'], 'directory'))).toMatchObject({ D: 'g1', E: 'g1' })
+    expect(groupsOf(addDirectoryKeys(uneven, ['D', 'E'], 'round-robin'))).toMatchObject({ D: 'g2', E: 'g1' })
   })
 
   test('it refuses what is past its bounds, and names them', () => {
     const full = directoryOf([...KEYS, 'one', 'more'])
-    expect(full.parts).toHaveLength(MOST_KEYS)
-    expect(whyFull(full, 'more')).toBe('the directory is full: it has 1000 keys')
+    expect(full.parts).toHaveLength(MAX_DIRECTORY_KEYS)
+    expect(whyDirectoryFull(full, 'more')).toBe('the directory is full: it has 1000 keys')
     const long = directoryOf(KEYS.map((key) => key.padEnd(200, 'x')))
-    expect(long.parts.length).toBeLessThan(MOST_KEYS)
-    expect(whyFull(long, 'y'.repeat(250))).toMatch(/^the directory is full: the names of its \d+ keys take 45 kB$/)
+    expect(long.parts.length).toBeLessThan(MAX_DIRECTORY_KEYS)
+    expect(whyDirectoryFull(long, 'y'.repeat(250))).toMatch(/^the directory is full: the names of its \d+ keys take 45 kB$/)
   })
 })

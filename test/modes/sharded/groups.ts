@@ -1,36 +1,36 @@
 /** Groups without Raft around them: orders and writes go straight to their stores. */
-import type { Change, KeyOwner, StoreAnswer } from '../../../src/modes/led/state-machine.ts'
-import type { Keys } from '../../../src/modes/led/stores/keys.ts'
-import { Stores } from '../../../src/modes/led/stores/stores.ts'
-import { type Order, OwnedParts } from '../../../src/modes/sharded/owned-parts.ts'
-import type { Part } from '../../../src/modes/sharded/placement.ts'
+import type { ShardOwner, StoreCommand, StoreResponse } from '../../../src/modes/led/state-machine.ts'
+import type { KvStore } from '../../../src/modes/led/stores/keys.ts'
+import { CompositeStore } from '../../../src/modes/led/stores/stores.ts'
+import { type ShardCommand, ShardStateMachine } from '../../../src/modes/sharded/owned-parts.ts'
+import type { Shard } from '../../../src/modes/sharded/placement.ts'
 
 /** Two neighbours under placement=range. */
-export const LOW: Part = { id: 'p0', from: '', to: 'm' }
-export const HIGH: Part = { id: 'p1', from: 'm', to: null }
+export const LOW: Shard = { id: 'p0', from: '', to: 'm' }
+export const HIGH: Shard = { id: 'p1', from: 'm', to: null }
 
 export class Group {
-  readonly stores: Stores
+  readonly stores: CompositeStore
 
-  constructor(makeOwner: (keys: Keys) => KeyOwner = (keys) => new OwnedParts(keys, 'range', 'none')) {
-    this.stores = new Stores('none', makeOwner)
+  constructor(makeOwner: (keys: KvStore) => ShardOwner = (keys) => new ShardStateMachine(keys, 'range', 'none')) {
+    this.stores = new CompositeStore('none', makeOwner)
   }
 
-  apply(change: Pick<Change, 'f' | 'key' | 'value' | 'op'>): StoreAnswer {
+  apply(change: Pick<StoreCommand, 'f' | 'key' | 'value' | 'op'>): StoreResponse {
     return this.stores.apply({ client: change.op?.split('.')[0] ?? 'v0', session: 1, atMs: 0, ...change }, null)
   }
 
-  order(f: string, order: Order): StoreAnswer {
+  order(f: string, order: ShardCommand): StoreResponse {
     return this.apply({ f: `part-${f}`, key: order.id, value: JSON.stringify(order) })
   }
 
-  get(key: string): StoreAnswer {
+  get(key: string): StoreResponse {
     return this.stores.read('keys', key, 0)
   }
 
   /** The orders that give a frozen part of this group to another one, piece by piece. */
-  pieces(order: Order): readonly Order[] {
-    const pieces: Order[] = []
+  pieces(order: ShardCommand): readonly ShardCommand[] {
+    const pieces: ShardCommand[] = []
     for (let at = 0, length = 1; at < length; at += pieces.at(-1)?.text?.length ?? length) {
       const piece = JSON.parse(this.order('take', { ...order, at }).value ?? '') as { readonly text: string; readonly length: number }
       length = piece.length
@@ -40,7 +40,7 @@ export class Group {
   }
 
   /** All steps of a move. Returns the orders that gave the part. */
-  move(part: Part, to: Group, version: number): readonly Order[] {
+  move(part: Shard, to: Group, version: number): readonly ShardCommand[] {
     const order = { ...part, version }
     this.order('freeze', order)
     const pieces = this.pieces(order)

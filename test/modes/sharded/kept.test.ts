@@ -1,9 +1,15 @@
 /** The controller's stored state: what a successor reads is what its predecessor knew. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { behind, type Kept, NOTHING_KEPT, readKept, writeKept } from '../../../src/modes/sharded/kept.ts'
+import {
+  EMPTY_CONTROLLER_STATE,
+  keySuccessor,
+  parseControllerState,
+  type ShardControllerState,
+  serializeControllerState,
+} from '../../../src/modes/sharded/kept.ts'
 import { PLACEMENTS } from '../../../src/modes/sharded/placement.ts'
-import { firstMap } from '../../../src/modes/sharded/shard-map.ts'
+import { initialShardMap } from '../../../src/modes/sharded/shard-map.ts'
 import { LoneController } from './lone-controller.ts'
 
 const id = fc.nat(14).map((n) => `p${n}`)
@@ -12,8 +18,8 @@ const group = fc.constantFrom('g1', 'g2', 'g3')
 test('any state is read back as it was written', () => {
   const place = fc.string({ unit: fc.constantFrom('a', '0', '\0', '"', 'ë'), maxLength: 3 })
   const range = fc.record({ id, group, from: place, to: fc.option(place) })
-  const row = range.map((part) => ({ ...part, to: behind(part.from) }))
-  const kept: fc.Arbitrary<Kept> = fc.record({
+  const row = range.map((part) => ({ ...part, to: keySuccessor(part.from) }))
+  const kept: fc.Arbitrary<ShardControllerState> = fc.record({
     map: fc.record({ version: fc.nat(), groups: fc.array(group), parts: fc.array(fc.oneof(range, row)) }),
     fresh: fc.array(id),
     moves: fc.array(fc.tuple(id, group)),
@@ -22,7 +28,7 @@ test('any state is read back as it was written', () => {
   })
   fc.assert(
     fc.property(kept, (state) => {
-      expect(readKept(writeKept(state))).toEqual(state)
+      expect(parseControllerState(serializeControllerState(state))).toEqual(state)
     }),
     { seed: 1, numRuns: 200 },
   )
@@ -44,7 +50,10 @@ test('a controller that starts from the stored state answers any later requests 
   )
   const messages = fc.array(message, { maxLength: 6 })
   const property = fc.property(fc.constantFrom(...PLACEMENTS), messages, messages, (placement, before, after) => {
-    const original = new LoneController(placement, writeKept({ ...NOTHING_KEPT, map: firstMap(placement, ['g1', 'g2']) }))
+    const original = new LoneController(
+      placement,
+      serializeControllerState({ ...EMPTY_CONTROLLER_STATE, map: initialShardMap(placement, ['g1', 'g2']) }),
+    )
     for (const one of before) original.answer(one)
     const successor = new LoneController(placement, original.kept)
     const answers = (lone: LoneController): unknown[] => after.map((one) => [lone.answer(one), lone.controller.status])

@@ -1,12 +1,12 @@
 /** A controller whose groups never answer, so that whatever it begins stays unfinished. */
 import { nodeIds } from '../../../src/machine/ids.ts'
-import { seeded } from '../../../src/machine/random.ts'
-import type { Keeper } from '../../../src/modes/council/decider.ts'
+import { seededRandom } from '../../../src/machine/random.ts'
+import type { ControllerHost } from '../../../src/modes/council/decider.ts'
 import { ShardController } from '../../../src/modes/sharded/controller.ts'
 import type { Placement } from '../../../src/modes/sharded/placement.ts'
 
-export class LoneController implements Keeper {
-  readonly isSafe = true
+export class LoneController implements ControllerHost {
+  readonly isDurable = true
   readonly controller: ShardController
   kept: string
   /** How many messages it has sent to the groups. */
@@ -15,16 +15,19 @@ export class LoneController implements Keeper {
 
   constructor(placement: Placement, kept: string) {
     this.kept = kept
-    this.controller = new ShardController({ id: 'v0', nodes: nodeIds(9), settings: { placement }, random: seeded(1), bug: 'none' }, this)
-    this.controller.begin(kept, false)
+    this.controller = new ShardController(
+      { id: 'v0', nodes: nodeIds(9), settings: { placement }, random: seededRandom(1), bug: 'none' },
+      this,
+    )
+    this.controller.activate(kept, false)
     this.controller.decide()
   }
 
-  keep(text: string): void {
+  persist(text: string): void {
     this.kept = text
   }
 
-  tell(to: string, message: unknown): void {
+  sendWhenDurable(to: string, message: unknown): void {
     if (to.startsWith('c')) this.#told.push(message)
     else this.ordered++
   }

@@ -1,10 +1,10 @@
 /** The parts of a group as a state machine: late and repeated orders, and snapshots. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { Row } from '../../../src/modes/led/state-machine.ts'
-import { packed, unpacked } from '../../../src/modes/led/stores/parts.ts'
-import { DoneOperations } from '../../../src/modes/sharded/done.ts'
-import { type Order, PIECE_LENGTH } from '../../../src/modes/sharded/owned-parts.ts'
+import type { SnapshotRow } from '../../../src/modes/led/state-machine.ts'
+import { decodeSections, encodeSections } from '../../../src/modes/led/stores/parts.ts'
+import { DeduplicationTable } from '../../../src/modes/sharded/done.ts'
+import { MIGRATION_CHUNK_CHARACTERS, type ShardCommand } from '../../../src/modes/sharded/owned-parts.ts'
 import { Group, HIGH, LOW } from './groups.ts'
 
 function withBothParts(): Group {
@@ -14,13 +14,13 @@ function withBothParts(): Group {
   return group
 }
 
-function rowsOf({ stores }: Group): readonly (readonly Row[])[] {
+function rowsOf({ stores }: Group): readonly (readonly SnapshotRow[])[] {
   return stores.snapshot().map(({ rows }) => [...rows])
 }
 
 /** Through the bytes that a server stores, in place of what `into` has. */
 function restored({ stores }: Group, into = new Group()): Group {
-  into.stores.restore(unpacked([...packed(stores.snapshot())]))
+  into.stores.restore(decodeSections([...encodeSections(stores.snapshot())]))
   return into
 }
 
@@ -28,7 +28,7 @@ describe.each([
   ['a group', (group: Group) => group],
   ['a group restored from a snapshot', (group: Group) => restored(group)],
 ])('%s is not changed by', (_, now) => {
-  function expectVoid(group: Group, f: string, order: Order, status: string): void {
+  function expectVoid(group: Group, f: string, order: ShardCommand, status: string): void {
     const server = now(group)
     const before = rowsOf(server)
     expect(server.order(f, order).status).toBe(status)
@@ -39,7 +39,7 @@ describe.each([
     const [first, second] = [withBothParts(), new Group()]
     const [gift] = first.move(LOW, second, 2)
     second.move(LOW, first, 3)
-    expectVoid(second, 'give', gift as Order, 'old-map')
+    expectVoid(second, 'give', gift as ShardCommand, 'old-map')
   })
 
   test.each(['freeze', 'take', 'drop', 'thaw'])('a late %s of a part that has returned', (f) => {
@@ -82,9 +82,9 @@ describe.each([
 
   test('a piece that is repeated, or comes before its turn', () => {
     const [first, second] = [withBothParts(), new Group()]
-    first.apply({ f: 'put', key: 'big', value: 'x'.repeat(2.5 * PIECE_LENGTH) })
+    first.apply({ f: 'put', key: 'big', value: 'x'.repeat(2.5 * MIGRATION_CHUNK_CHARACTERS) })
     first.order('freeze', { ...LOW, version: 2 })
-    const [one, two, three] = first.pieces({ ...LOW, version: 2 }) as [Order, Order, Order]
+    const [one, two, three] = first.pieces({ ...LOW, version: 2 }) as [ShardCommand, ShardCommand, ShardCommand]
     second.order('give', one)
     for (const piece of [one, three]) expectVoid(second, 'give', piece, 'ok')
     const server = now(second)
@@ -96,11 +96,11 @@ describe.each([
 
 test('pieces of an abandoned move are not mixed into a later one', () => {
   const [first, second] = [withBothParts(), new Group()]
-  first.apply({ f: 'put', key: 'big', value: 'x'.repeat(1.5 * PIECE_LENGTH) })
+  first.apply({ f: 'put', key: 'big', value: 'x'.repeat(1.5 * MIGRATION_CHUNK_CHARACTERS) })
   first.order('freeze', { ...LOW, version: 2 })
-  second.order('give', first.pieces({ ...LOW, version: 2 })[0] as Order)
+  second.order('give', first.pieces({ ...LOW, version: 2 })[0] as ShardCommand)
   first.order('thaw', { ...LOW, version: 3 })
-  const value = 'y'.repeat(1.5 * PIECE_LENGTH)
+  const value = 'y'.repeat(1.5 * MIGRATION_CHUNK_CHARACTERS)
   first.apply({ f: 'put', key: 'big', value })
   first.move(LOW, second, 4)
   expect(second.get('big').value).toBe(value)
@@ -123,14 +123,14 @@ test('a claim must be newer than every part, every drop and every other claim; t
 test('of each life of a client the newest operation is kept, in whatever order they are added', () => {
   const answer = (value: string) => ({ status: 'ok', value })
   const ops = ['c1.a.9', 'c1.a.10', 'c1.b.1'].map((op) => ({ op, answer: answer(op) }))
-  for (const done of [new DoneOperations(ops), new DoneOperations(ops.toReversed())]) {
-    expect(['c1.a.10', 'c1.b.1', 'c1.a.11', 'c2.a.1'].map((op) => done.answerTo(op))).toEqual([
+  for (const done of [new DeduplicationTable(ops), new DeduplicationTable(ops.toReversed())]) {
+    expect(['c1.a.10', 'c1.b.1', 'c1.a.11', 'c2.a.1'].map((op) => done.cachedResultOf(op))).toEqual([
       answer('c1.a.10'),
       answer('c1.b.1'),
       null,
       null,
     ])
-    expect(done.answerTo('c1.a.9')?.status).toBe('late')
+    expect(done.cachedResultOf('c1.a.9')?.status).toBe('late')
   }
 })
 

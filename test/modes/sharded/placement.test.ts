@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest'
-import { assign, holds, isDirectory, PLACEMENTS, type Placement, partsOf, placeOf } from '../../../src/modes/sharded/placement.ts'
+import {
+  assignShards,
+  initialShards,
+  isDirectoryPlacement,
+  keyPosition,
+  PLACEMENTS,
+  type Placement,
+  shardContains,
+} from '../../../src/modes/sharded/placement.ts'
 
 const KEYS = Array.from({ length: 1_000 }, (_, i) => `k${i}`)
 const TWO = ['g1', 'g2']
@@ -11,16 +19,16 @@ function owners(
   turns: readonly (readonly string[])[],
   keys: readonly string[] = KEYS,
 ): readonly (readonly string[])[] {
-  const parts = partsOf(placement)
+  const parts = initialShards(placement)
   let now: readonly (string | null)[] = parts.map(() => null)
   return turns.map((groups) => {
-    now = assign(
+    now = assignShards(
       placement,
       parts.map(({ from }, i) => ({ from, group: now[i] ?? null })),
       groups,
     )
     const given = now
-    return keys.map((key) => given[parts.findIndex((part) => holds(part, placeOf(key, placement)))] ?? 'none')
+    return keys.map((key) => given[parts.findIndex((part) => shardContains(part, keyPosition(key, placement)))] ?? 'none')
   })
 }
 
@@ -49,19 +57,19 @@ describe('how many of 1,000 keys move when a third group comes', () => {
 
 test('every place is in one part, whatever the key', () => {
   const odd = ['', 'A', 'a', 'zebra', 'Ågot', '~', '\u{1F600}', '__proto__', '0', 'm']
-  for (const placement of PLACEMENTS.filter((one) => !isDirectory(one))) {
-    const parts = partsOf(placement)
+  for (const placement of PLACEMENTS.filter((one) => !isDirectoryPlacement(one))) {
+    const parts = initialShards(placement)
     for (const key of [...KEYS, ...odd]) {
-      expect(parts.filter((part) => holds(part, placeOf(key, placement))).length, `${placement} ${key}`).toBe(1)
+      expect(parts.filter((part) => shardContains(part, keyPosition(key, placement))).length, `${placement} ${key}`).toBe(1)
     }
   }
 })
 
 test('slots are spread evenly over any groups, and no more of them move than must', () => {
-  const parts = partsOf('slots')
+  const parts = initialShards('slots')
   let now: readonly (string | null)[] = parts.map(() => null)
   for (const groups of [['g1'], TWO, THREE, ['g1', 'g2', 'g3', 'g4'], ['g2', 'g3', 'g4'], ['g3']]) {
-    const next = assign(
+    const next = assignShards(
       'slots',
       parts.map(({ from }, i) => ({ from, group: now[i] ?? null })),
       groups,

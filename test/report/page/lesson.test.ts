@@ -1,6 +1,6 @@
 /** A lesson on its page: what the lab did, what the student did for it, and what the student did besides. */
 import { expect, test } from 'vitest'
-import { pageOfRun } from '../../../src/report/page/fitted.ts'
+import { renderPageWithinLimit } from '../../../src/report/page/fitted.ts'
 import { block, suite } from '../example.ts'
 import { type Line, runFolder, seconds, started } from '../run-of.ts'
 
@@ -44,7 +44,7 @@ const result = {
 
 /** The commands of each block, and those that stand below the lab. */
 async function typedOn(folder: string): Promise<readonly (readonly string[])[]> {
-  const page = await pageOfRun(folder)
+  const page = await renderPageWithinLimit(folder)
   const lab = page.slice(page.indexOf('<section id="lab"'), page.indexOf('<section id="facts"'))
   const parts = lab.split(/<div class="block |<h3>What was typed besides/).slice(1)
   return parts.map((part) => [...part.matchAll(/class="typed">([^<]*)</g)].map(([, text = '']) => text))

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { LARGEST_PAGE, pageOfRun } from '../../../src/report/page/fitted.ts'
+import { MAX_PAGE_BYTES, renderPageWithinLimit } from '../../../src/report/page/fitted.ts'
 import { failedBlock, suite } from '../example.ts'
 import { chaosRun, longRun, wideViolation } from '../long-run.ts'
 import { operation, runFolder, seconds, started } from '../run-of.ts'
@@ -20,7 +20,7 @@ let folder = ''
 let page = ''
 beforeAll(async () => {
   folder = wholeRun()
-  page = await pageOfRun(folder)
+  page = await renderPageWithinLimit(folder)
 })
 
 describe('the page of a run', () => {
@@ -51,7 +51,7 @@ describe('the page of a run', () => {
   })
 
   it('is the same, byte for byte, from the same folder', async () => {
-    expect(await pageOfRun(folder)).toBe(page)
+    expect(await renderPageWithinLimit(folder)).toBe(page)
   })
 
   it('says with words what colours say: outcome, health, roles, results of operations', () => {
@@ -104,7 +104,7 @@ describe('runs that are not whole', () => {
       lab: LAB,
       torn: '{"ti',
     })
-    const text = await pageOfRun(killed)
+    const text = await renderPageWithinLimit(killed)
     expect(() => parsed(text)).not.toThrow()
     for (const words of [
       'the run had not ended, or was killed',
@@ -117,21 +117,21 @@ describe('runs that are not whole', () => {
 
   it('an empty folder still gives a page', async () => {
     expect(() => parsed('')).toThrow()
-    const text = await pageOfRun(runFolder({}))
+    const text = await renderPageWithinLimit(runFolder({}))
     expect(() => parsed(text)).not.toThrow()
   })
 
   it('counts of one stand with one thing', async () => {
     const result = { status: 'passed', ...suite({ operations: { ok: 1, fail: 0, info: 0 } }) }
     const events = [started({ nodes: 1 }), { time: seconds(1), type: 'fault', text: 'kill n1' }]
-    const text = await pageOfRun(runFolder({ events, history: operation(0, 1), result }))
+    const text = await renderPageWithinLimit(runFolder({ events, history: operation(0, 1), result }))
     expect(text).toMatch(/1 second, \d nodes?, 1 client, 1 fault;/)
     expect(text).toContain('1 operation answered')
     expect(text).not.toMatch(/\b1 (?:more |older )?(?:seconds|nodes|clients|faults|operations|messages|moments|commands|lines|verdicts)\b/)
   })
 
   it('a failed command shows what was expected', async () => {
-    const text = await pageOfRun(
+    const text = await renderPageWithinLimit(
       runFolder({ events: [started()], result: { status: 'failed', ...suite({ cases: [{ ...failedBlock, line: 12 }] }) }, lab: LAB }),
     )
     expect(text).toContain('Oslo OR Bergen')
@@ -142,8 +142,8 @@ describe('a run under load', () => {
   const minutes = longRun(2)
 
   it('fits into a megabyte, with the whole violation and a word on what is not drawn', async () => {
-    const text = await pageOfRun(minutes)
-    expect(Buffer.byteLength(text)).toBeLessThan(LARGEST_PAGE)
+    const text = await renderPageWithinLimit(minutes)
+    expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
     expect(text).toMatch(/Drawn: \d+ of \d+ messages/)
     expect(text).toMatch(/\d+ more operations were asked in this time/)
     expect(text).toMatch(/Not shown: \d+ more moments/)
@@ -155,13 +155,13 @@ describe('a run under load', () => {
     const history = Array.from({ length: 24 * 240 }, (_, i) =>
       operation(i / 10, i / 10 + 0.05, { client: `l${1 + (i % 24)}`, process: i, key: `k${i % 10}`, value: `v${i}` }),
     )
-    const text = await pageOfRun(runFolder({ events: [started()], history: history.flat() }), 300_000)
+    const text = await renderPageWithinLimit(runFolder({ events: [started()], history: history.flat() }), 300_000)
     expect(Buffer.byteLength(text)).toBeLessThan(300_000)
     expect(text).toContain('are drawn as one band')
   })
 
   it('what would be too large is drawn with less, never with less of the violation', async () => {
-    const text = await pageOfRun(minutes, 300_000)
+    const text = await renderPageWithinLimit(minutes, 300_000)
     expect(Buffer.byteLength(text)).toBeLessThan(300_000)
     expect(text.match(/class="lit" id="moment-/g)).toHaveLength(2)
   })
@@ -176,8 +176,8 @@ function drawnAs(state: string, page: string): number {
 
 describe('no page is too large in silence', () => {
   it('an hour of chaos fits, is degraded for as long as it was, and says what is not drawn', async () => {
-    const text = await pageOfRun(chaosRun())
-    expect(Buffer.byteLength(text)).toBeLessThan(LARGEST_PAGE)
+    const text = await renderPageWithinLimit(chaosRun())
+    expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
     for (const state of ['healthy', 'degraded']) expect(Math.abs(drawnAs(state, text) - 1_800)).toBeLessThan(5)
     expect(text).toMatch(/1800 faults, 1800 undone; the newest \d+ of 3600/)
     expect(text).toMatch(/Not drawn: \d+ more changes of health and of nodes/)
@@ -185,20 +185,20 @@ describe('no page is too large in silence', () => {
   })
 
   it('a violation of 400 operations fits, and says how many of them are not shown', async () => {
-    const text = await pageOfRun(wideViolation(400))
-    expect(Buffer.byteLength(text)).toBeLessThan(LARGEST_PAGE)
+    const text = await renderPageWithinLimit(wideViolation(400))
+    expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
     expect(text).toMatch(/Not shown: \d+ later operations that belong to it/)
     expect(text).toMatch(/more moments, \d+ of them of a violation/)
   })
 
   it('where nothing more can be left out, it says how large it is', async () => {
-    expect(await pageOfRun(folder, 5_000)).toMatch(/This page has 0\.\d MB, more than a page should have/)
+    expect(await renderPageWithinLimit(folder, 5_000)).toMatch(/This page has 0\.\d MB, more than a page should have/)
   })
 })
 
 it('a page made while the session goes on leads with what was checked by then', async () => {
   const verdict = { verdict: 'valid', why: '2 writes, all there', witness: [], operations: 2, open: 0 }
   const checked = { time: 1e9, type: 'check', name: 'nothing-lost', verdict }
-  expect(await pageOfRun(runFolder({ events: [started(), checked] }))).toContain('session that had not ended, every check held')
-  expect(await pageOfRun(runFolder({ events: [started()] }))).toContain('no result: the run had not ended, or was killed')
+  expect(await renderPageWithinLimit(runFolder({ events: [started(), checked] }))).toContain('session that had not ended, every check held')
+  expect(await renderPageWithinLimit(runFolder({ events: [started()] }))).toContain('no result: the run had not ended, or was killed')
 })

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { html } from '../../../src/report/page/html.ts'
-import { prose } from '../../../src/report/page/prose.ts'
+import { renderMarkdown } from '../../../src/report/page/prose.ts'
 import { parseXml } from '../xml.ts'
 
-const drawn = (text: string): string => prose(text, () => null).source.replace(/\n/g, '')
+const drawn = (text: string): string => renderMarkdown(text, () => null).source.replace(/\n/g, '')
 
 describe('the Markdown of a lesson', () => {
   it.each([
@@ -32,7 +32,7 @@ describe('the Markdown of a lesson', () => {
   it('blocks that mean something are drawn by who knows them, with their line in the file', () => {
     const seen: unknown[] = []
     const text = '---\nmode: raft\n---\n# T\n\n```lab\n> put x 1\n```\n- a\n\n```predict\nq\n```\n'
-    const { source } = prose(text, (fence) => {
+    const { source } = renderMarkdown(text, (fence) => {
       seen.push(fence)
       return html`<i/>`
     })
@@ -69,7 +69,7 @@ describe('the Markdown of a lesson', () => {
     )
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
-        expect(() => parseXml(`<div>${prose(pieces.join(''), () => null).source}</div>`)).not.toThrow()
+        expect(() => parseXml(`<div>${renderMarkdown(pieces.join(''), () => null).source}</div>`)).not.toThrow()
       }),
       { numRuns: 300 },
     )

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { putFile } from '../../../src/report/page/put-file.ts'
+import { writePageFile } from '../../../src/report/page/put-file.ts'
 import { run } from '../../start.ts'
 
 let folder = ''
@@ -26,8 +26,8 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 test('a page replaces the one before, and leaves nothing beside it', () => {
   const file = join(folder, 'a.html')
-  putFile(file, 'old')
-  putFile(file, 'new')
+  writePageFile(file, 'old')
+  writePageFile(file, 'new')
   expect([readFileSync(file, 'utf8'), readdirSync(folder)]).toEqual(['new', ['a.html']])
 })
 
@@ -38,7 +38,7 @@ test('a link stays a link, and what it points to has the page, there before or n
   for (const name of ['old.html', 'none.html']) {
     const link = join(folder, name)
     symlinkSync(join('there', name), link)
-    putFile(link, 'new')
+    writePageFile(link, 'new')
     expect([lstatSync(link).isSymbolicLink(), readFileSync(join(there, name), 'utf8')]).toEqual([true, 'new'])
   }
 })
@@ -48,7 +48,7 @@ test('whoever reads a pipe gets the page, and the pipe is still one', () => {
   run('mkfifo', [pipe])
   // Open at both ends, so that neither waits for the other.
   const reader = openSync(pipe, constants.O_RDWR)
-  putFile(pipe, 'new')
+  writePageFile(pipe, 'new')
   const read = Buffer.alloc(3)
   if (lstatSync(pipe).isFIFO()) readSync(reader, read)
   closeSync(reader)

@@ -6,8 +6,8 @@ import { expect, it } from 'vitest'
 import { readMarkdown } from '../../../src/lab/language/markdown.ts'
 import { readPrediction } from '../../../src/lab/language/predict.ts'
 import { labsFolder } from '../../../src/lab/suites/shipped-labs.ts'
-import { prose } from '../../../src/report/page/prose.ts'
-import { readQuestion } from '../../../src/report/page/question.ts'
+import { renderMarkdown } from '../../../src/report/page/prose.ts'
+import { parseReportQuestion } from '../../../src/report/page/question.ts'
 
 interface Found {
   readonly info: string
@@ -27,7 +27,7 @@ function byLanguage(text: string): readonly Found[] {
 
 function byPage(text: string): readonly Found[] {
   const found: Found[] = []
-  prose(text, (fence) => {
+  renderMarkdown(text, (fence) => {
     if (means(fence)) found.push(fence)
     return null
   })
@@ -44,7 +44,7 @@ function agree(text: string): void {
       () => {},
       true,
     )
-    expect(readQuestion(body)).toEqual({ question, choices, because })
+    expect(parseReportQuestion(body)).toEqual({ question, choices, because })
   }
 }
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { strokesOf } from '../../../src/report/page/strokes.ts'
+import { assignStrokes } from '../../../src/report/page/strokes.ts'
 
 const TYPES =
   'get put reply refusal ping pong gossip gossip-taken map replicate replicated forward handoff handed sync-roots sync-open sync-keys sync-given'
-const strokes = strokesOf(new Map(TYPES.split(' ').map((type, i) => [type, 50 - i])))
+const strokes = assignStrokes(new Map(TYPES.split(' ').map((type, i) => [type, 50 - i])))
 const classesOf = (type: string): readonly string[] => strokes.get(type)?.split(' ') ?? []
 
 test('each type has a class of its own, so that hiding one hides no other', () => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { formatAnswer } from '../../../src/lab/language/answers.ts'
-import { commandWord } from '../../../src/lab/language/which-command.ts'
+import { commandNameOfLine } from '../../../src/lab/language/which-command.ts'
 import type { Answer } from '../../../src/lab/types.ts'
-import { answerWords } from '../../../src/report/recording/answer-words.ts'
+import { formatRecordedAnswer } from '../../../src/report/recording/answer-words.ts'
 
 it.each([
   ['put city Oslo', { status: 'ok' }],
@@ -20,5 +20,5 @@ it.each([
   ['put city Oslo', { status: 'unknown', code: 'timeout', text: 'no answer in 3s; it may still happen' }],
   ['wake n1', { status: 'refused', text: 'n1 is not asleep' }],
 ] satisfies [string, Omit<Answer, 'ms'>][])('a page words the answer to %s as the terminal did: %j', (command, answer) => {
-  expect(answerWords(command, answer)).toBe(formatAnswer({ ...answer, ms: 1 }, commandWord(command)).join('\n'))
+  expect(formatRecordedAnswer(command, answer)).toBe(formatAnswer({ ...answer, ms: 1 }, commandNameOfLine(command)).join('\n'))
 })

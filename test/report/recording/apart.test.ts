@@ -1,7 +1,7 @@
 /** What a page tells of cuts: who stood together, who led there, and what a client got in the end. */
 import { expect, test } from 'vitest'
-import { page } from '../../../src/report/page/page.ts'
-import { Apart } from '../../../src/report/recording/apart.ts'
+import { renderRunPage } from '../../../src/report/page/page.ts'
+import { PartitionTracker } from '../../../src/report/recording/apart.ts'
 import { readRecording } from '../../../src/report/recording/recording.ts'
 import { face, faces, type Line, runFolder, seconds, started } from '../run-of.ts'
 
@@ -45,8 +45,8 @@ const run: readonly Line[] = [
 ]
 
 test('a cut lasts until somebody else stands together; a whole network is none', () => {
-  const apart = new Apart(24)
-  for (const event of run) apart.hear(event)
+  const apart = new PartitionTracker(24)
+  for (const event of run) apart.onEvent(event)
   const { stretches, left } = apart.all(seconds(9))
   expect(stretches.map(({ fromNs, toNs }) => [fromNs / 1e9, toNs / 1e9])).toEqual([
     [2, 5],
@@ -61,11 +61,11 @@ test('a cut lasts until somebody else stands together; a whole network is none',
 })
 
 test('a new picture begins when another side gets answers; a short gap is none', () => {
-  const apart = new Apart(24)
+  const apart = new PartitionTracker(24)
   const cut = [started(), faces(0.5, face('n1'), face('n2', { weight: 'lead' }), face('n3')), links(2, 'n1 n2', 'n1 n3')]
   const election = [cluster(3, 'n2', 'n3'), cluster(6), cluster(7, 'n2', 'n3')]
   const end = [faces(10, face('n3', { state: 'dead' })), cluster(11)]
-  for (const event of [...cut, ...election, ...end]) apart.hear(event)
+  for (const event of [...cut, ...election, ...end]) apart.onEvent(event)
   const { stretches } = apart.all(seconds(20))
   expect(stretches.map(({ fromNs, toNs, sides }) => [fromNs / 1e9, toNs / 1e9, sides[1]?.answers, sides[1]?.down])).toEqual([
     [2, 11, true, []],
@@ -75,10 +75,10 @@ test('a new picture begins when another side gets answers; a short gap is none',
 
 test('the page draws them; of a run without a cut it says nothing', async () => {
   const text = (html: string): string => html.replace(/<[^>]+>/g, '')
-  const drawn = text(page(await readRecording(runFolder({ events: run }))))
+  const drawn = text(renderRunPage(await readRecording(runFolder({ events: run }))))
   expect(drawn).toContain('2.000 s to 5.000 s')
   expect(drawn).toContain('get city → no answer copies: Oslo')
   expect(drawn).toContain('★ n2 n3get city → Rome')
   expect(drawn).toContain('n1 ─ ★ n2 ─ n3')
-  expect(text(page(await readRecording(runFolder({ events: run.slice(0, 2) }))))).not.toContain('Who reached whom')
+  expect(text(renderRunPage(await readRecording(runFolder({ events: run.slice(0, 2) }))))).not.toContain('Who reached whom')
 })

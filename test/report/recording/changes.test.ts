@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { Changes, fewer } from '../../../src/report/recording/changes.ts'
+import { downsampleTimeline, StateTimeline } from '../../../src/report/recording/changes.ts'
 
 interface Change {
   readonly fromNs: number
@@ -30,7 +30,7 @@ describe('changes that are too many', () => {
           if (changes.at(-1)?.state !== state) changes.push({ fromNs, state })
           fromNs += ns
         }
-        const shown = fewer(changes, same, most)
+        const shown = downsampleTimeline(changes, same, most)
         expect(shown.length).toBeLessThanOrEqual(Math.max(most, 0))
         expect(shown.at(-1)?.state).toBe(changes.at(-1)?.state)
         expect(shown.map((one) => one.fromNs)).toEqual(shown.map((one) => one.fromNs).sort((a, b) => a - b))
@@ -43,13 +43,13 @@ describe('changes that are too many', () => {
 
   it('a calm hour beside a wild minute stays where it was', () => {
     const wild = Array.from({ length: 60 }, (_, i) => ({ fromNs: 3_600e9 + i * 1e9, state: i % 2 === 0 ? 'down' : 'up' }))
-    const [up, down] = fewer([{ fromNs: 0, state: 'up' }, ...wild], same, 20)
+    const [up, down] = downsampleTimeline([{ fromNs: 0, state: 'up' }, ...wild], same, 20)
     expect([up?.fromNs, down?.state]).toEqual([0, 'down'])
     expect(Math.abs((down?.fromNs ?? 0) - 3_600e9)).toBeLessThan(400e9)
   })
 
   it('while a run goes on for hours, the list stays short and its shares true', () => {
-    const changes = new Changes<Change>(same, 40)
+    const changes = new StateTimeline<Change>(same, 40)
     for (let i = 0; i < 10_000; i++) changes.push({ fromNs: i * 1e9, state: i % 4 === 3 ? 'down' : i % 2 === 0 ? 'up' : 'weak' })
     expect(changes.all.length).toBeLessThanOrEqual(40)
     expect(changes.left).toBeGreaterThan(9_900)
@@ -59,6 +59,6 @@ describe('changes that are too many', () => {
 
   it('where nothing comes twice, the newest stay', () => {
     const terms = Array.from({ length: 50 }, (_, i) => ({ fromNs: i, state: `term ${i}` }))
-    expect(fewer(terms, same, 5).map(({ state }) => state)).toEqual(['term 45', 'term 46', 'term 47', 'term 48', 'term 49'])
+    expect(downsampleTimeline(terms, same, 5).map(({ state }) => state)).toEqual(['term 45', 'term 46', 'term 47', 'term 48', 'term 49'])
   })
 })

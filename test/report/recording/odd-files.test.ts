@@ -1,8 +1,8 @@
 /** Files that another program wrote, or a hand, are passed over line by line: none of them may keep a page from being made. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { pageOfRun } from '../../../src/report/page/fitted.ts'
-import { readKeptResult } from '../../../src/report/recording/kept-result.ts'
+import { renderPageWithinLimit } from '../../../src/report/page/fitted.ts'
+import { parseSavedResult } from '../../../src/report/recording/kept-result.ts'
 import { readRecording } from '../../../src/report/recording/recording.ts'
 import { block, check, suite } from '../example.ts'
 import { operation, runFolder, started } from '../run-of.ts'
@@ -38,13 +38,13 @@ const odd = {
 
 describe('a result of another make is taken for none, and the page is made', () => {
   it('as the runner writes it, it is taken', () => {
-    expect([kept, whole].map((one) => readKeptResult(JSON.stringify(one))?.status)).toEqual(['passed', 'passed'])
+    expect([kept, whole].map((one) => parseSavedResult(JSON.stringify(one))?.status)).toEqual(['passed', 'passed'])
   })
 
   it.each(Object.entries(odd))('%s', async (_, changed) => {
     const folder = runFolder({ events: [started()], result: { ...kept, ...changed } })
     expect((await readRecording(folder)).result).toBeNull()
-    expect(await pageOfRun(folder)).toContain('no result')
+    expect(await renderPageWithinLimit(folder)).toContain('no result')
   })
 
   it('whatever stands in whatever place of it', () => {
@@ -55,7 +55,7 @@ describe('a result of another make is taken for none, and the page is made', () 
         const changed = structuredClone(whole)
         const holder = path.slice(0, -1).reduce<Record<string, unknown>>((at, step) => at[step] as Record<string, unknown>, changed)
         holder[path.at(-1) ?? ''] = given
-        const taken = readKeptResult(JSON.stringify(changed))
+        const taken = parseSavedResult(JSON.stringify(changed))
         // What is taken has whatever a page walks through.
         for (const { witness, rows } of taken?.checks ?? [])
           expect([...witness, ...(rows ?? []).flat()].includes(null as never)).toBe(false)
@@ -78,7 +78,7 @@ it('a line of the history whose client, key or node is no text is passed over', 
   const folder = runFolder({ events: [started()], history })
   const { clients } = await readRecording(folder)
   expect(clients.map(({ client, counts }) => [client, counts.ok])).toEqual([['c1', 1]])
-  expect(await pageOfRun(folder)).toContain('c1')
+  expect(await renderPageWithinLimit(folder)).toContain('c1')
 })
 
 /** To everything in it, fields and items. */

@@ -1,7 +1,7 @@
-import type { Story } from '../../../src/report/recording/types.ts'
+import type { EventSummary } from '../../../src/report/recording/types.ts'
 
 /** A run in which nothing happened. */
-export const emptyStory: Story = {
+export const emptyStory: EventSummary = {
   started: { mode: 'raft', nodes: 3, seed: 7, bug: 'none', settings: {} },
   tolerates: 1,
   lanes: [],

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { ShownOperation } from '../../../src/report/recording/types.ts'
-import { chooseWindows, type Moment, momentsOf } from '../../../src/report/recording/windows.ts'
+import { chooseWindows, type NotableMoment, notableMoments } from '../../../src/report/recording/windows.ts'
 import { emptyStory } from './story.ts'
 
 const s = 1e9
-const moment = (fromS: number, toS: number, reason: string, weight: number): Moment => ({
+const moment = (fromS: number, toS: number, reason: string, weight: number): NotableMoment => ({
   fromNs: fromS * s,
   toNs: toS * s,
   reason,
@@ -94,11 +94,11 @@ describe('what counts as a moment', () => {
         },
       ],
     }
-    expect(momentsOf(story, []).map(({ reason }) => reason)).toEqual(['n1 died', 'unhealthy', 'n2 leader', 'n2 candidate', 'kill n1'])
+    expect(notableMoments(story, []).map(({ reason }) => reason)).toEqual(['n1 died', 'unhealthy', 'n2 leader', 'n2 candidate', 'kill n1'])
   })
 
   it('an operation that waited long is looked at where it began and where it ended', () => {
-    const moments = momentsOf(emptyStory, [{ name: 'linearizable', witness: [operation] }])
+    const moments = notableMoments(emptyStory, [{ name: 'linearizable', witness: [operation] }])
     expect(moments.map(({ fromNs, toNs }) => [fromNs / s, toNs / s])).toEqual([
       [1.94, 2.71],
       [39.79, 40.06],

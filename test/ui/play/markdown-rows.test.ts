@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { markdownRows, wrapSpans } from '../../../src/ui/play/markdown-rows.ts'
-import { type Row, rowWidth, type Style, span } from '../../../src/ui/style.ts'
+import { rowWidth, type Style, type StyledRow, span } from '../../../src/ui/style.ts'
 
 const colour: Style = { colour: true, ascii: false }
 const plain: Style = { colour: false, ascii: true }
-const text = (rows: readonly Row[]): string[] => rows.map((row) => row.map((one) => one.text).join(''))
+const text = (rows: readonly StyledRow[]): string[] => rows.map((row) => row.map((one) => one.text).join(''))
 const drawn = (markdown: string, columns = 40, style = colour): string[] => text(markdownRows(markdown, columns, style))
 
 test('lines that were broken only to be short are one paragraph, wrapped to the width; an empty line parts', () => {

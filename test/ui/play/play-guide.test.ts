@@ -3,12 +3,12 @@ import { expect, test } from 'vitest'
 import type { LabStep } from '../../../src/lab/language/lab-types.ts'
 import { reducePlay, startPlay } from '../../../src/lab/play/reduce.ts'
 import type { PlayInput, PlayState } from '../../../src/lab/play/types.ts'
-import { BlockDraft } from '../../../src/lab/suites/block.ts'
+import { BlockState } from '../../../src/lab/suites/block.ts'
 import type { LabEvent } from '../../../src/lab/types.ts'
 import type { CaseResult } from '../../../src/report/result.ts'
 import type { Key } from '../../../src/ui/keys.ts'
-import { doneLines } from '../../../src/ui/play/panel-rows.ts'
-import { type Played, PlayGuide } from '../../../src/ui/play/play-guide.ts'
+import { lessonSummaryLines } from '../../../src/ui/play/panel-rows.ts'
+import { LessonGuide, type PlayerPort } from '../../../src/ui/play/play-guide.ts'
 import { rowWidth, type Style } from '../../../src/ui/style.ts'
 import { lessonFrom } from '../../lab/play/playing.ts'
 
@@ -57,16 +57,16 @@ const failed = resultOf(SECOND, (draft, [, expects]) => {
 const passed = resultOf(FIRST, () => [])
 
 /** As the runner makes it, of a block that begins at 0.5 s. */
-function resultOf(at: number, happens: (draft: BlockDraft, steps: readonly LabStep[]) => readonly LabEvent[]): CaseResult {
+function resultOf(at: number, happens: (draft: BlockState, steps: readonly LabStep[]) => readonly LabEvent[]): CaseResult {
   const part = LESSON.parts[at]
   if (part?.kind !== 'lab') throw new Error(`no block at ${at}`)
-  const draft = new BlockDraft('lesson.md', part, 'compare')
+  const draft = new BlockState('lesson.md', part, 'compare')
   draft.begin(5e8)
   draft.end(3e9, happens(draft, part.steps), 5e8, null)
   return draft.result([])
 }
 
-class FakePlayer implements Played {
+class FakePlayer implements PlayerPort {
   state: PlayState = startPlay(LESSON)
   readonly said: string[] = []
   readonly #listeners = new Set<() => void>()
@@ -76,23 +76,23 @@ class FakePlayer implements Played {
     for (const listener of this.#listeners) listener()
   }
 
-  listen(changed: () => void): () => void {
+  subscribe(changed: () => void): () => void {
     this.#listeners.add(changed)
     return () => this.#listeners.delete(changed)
   }
 
-  goOn(): void {
+  advance(): void {
     this.said.push('go-on')
     this.take({ type: 'go-on', changes: null })
   }
 
   /** As if the lesson waited for `kill leader`. */
-  typed(text: string): boolean {
+  interceptLine(text: string): boolean {
     this.said.push(`typed ${text}`)
     return text === 'kill leader'
   }
 
-  say(input: Parameters<Played['say']>[0]): void {
+  handleInput(input: Parameters<PlayerPort['handleInput']>[0]): void {
     this.said.push(input.type)
     this.take(input)
   }
@@ -101,7 +101,7 @@ class FakePlayer implements Played {
 function guided(...inputs: readonly PlayInput[]) {
   const player = new FakePlayer()
   player.take(...inputs)
-  const guide = new PlayGuide(player)
+  const guide = new LessonGuide(player)
   const rows = (height = 40, columns = 44, style = colour): string[] =>
     guide.rows({ columns, rows: height }, style).map((row) => row.map(({ text }) => text).join(''))
   return { player, guide, rows }
@@ -238,8 +238,8 @@ test('a step that failed names the writes of the student, and an earlier step th
 
 test('a handout has no answers, so its last lines call no prediction wrong', () => {
   const handout = lessonFrom('---\nmode: raft\n---\n```predict\nWhich?\n- [ ] one\n- [ ] two\n```\n```lab todo a\n```\n')
-  expect(doneLines(startPlay(handout), null, 'prompt')).toEqual(['0 of 1 steps passed. Your teacher marks the predictions.'])
-  expect(doneLines(startPlay(LESSON), null, 'prompt')[0]).toBe('0 of 2 steps passed, 0 of 1 predictions right.')
+  expect(lessonSummaryLines(startPlay(handout), null, 'prompt')).toEqual(['0 of 1 steps passed. Your teacher marks the predictions.'])
+  expect(lessonSummaryLines(startPlay(LESSON), null, 'prompt')[0]).toBe('0 of 2 steps passed, 0 of 1 predictions right.')
 })
 
 const TASK = lessonFrom(`---
@@ -303,7 +303,7 @@ test('a todo without a command says so at the first Enter, and gets no tick at t
   const player = new FakePlayer()
   player.state = startPlay(lesson)
   player.take({ type: 'opened' })
-  const guide = new PlayGuide(player)
+  const guide = new LessonGuide(player)
   const rows = (): string[] => guide.rows({ columns: 80, rows: 40 }, colour).map((row) => row.map(({ text }) => text).join(''))
   expect(rows().at(-1)).toBe('Type the commands; Enter on an empty line says that you are done.')
   guide.key(enter)
@@ -408,7 +408,7 @@ test('rows fit every pane, in ASCII too, and the summary says how to go on', () 
     }
   expect(rows(60, 60, { colour: false, ascii: true }).join('\n')).toMatch(/^[ -~\n]+$/)
   expect(guide.summary()).toEqual(['1 of 2 steps of "The title"; on from here:', 'splitbrain play lesson.md --until Second'])
-  const elsewhere = new PlayGuide(guided(...wrong).player, ' --folder /runs')
+  const elsewhere = new LessonGuide(guided(...wrong).player, ' --folder /runs')
   expect(elsewhere.summary()[1]).toBe('splitbrain play lesson.md --until Second --folder /runs')
 })
 
@@ -421,7 +421,7 @@ test('the line to go on with can be pasted as it stands, whatever the headings s
     const player = new FakePlayer()
     player.state = startPlay(lessonFrom(`---\ntitle: T\nmode: raft\n---\n${text}`))
     player.take({ type: 'opened' }, ...inputs)
-    return new PlayGuide(player).summary()
+    return new LessonGuide(player).summary()
   }
   const block = '```lab\n> get a\n```\n'
   const named = (...names: readonly string[]): string => names.map((name) => `## ${name}\n${block}`).join('')

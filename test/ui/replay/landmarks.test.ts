@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { LabEvent } from '../../../src/history/types.ts'
 import { emptyScene, reduceScene } from '../../../src/stream/scene.ts'
-import { beforeItBroke, type Landmark, landmarksOf, lastBefore, nextAfter } from '../../../src/ui/replay/landmarks.ts'
+import { type Landmark, landmarksOf, nextLandmark, previousLandmark, timeBeforeFirstFailure } from '../../../src/ui/replay/landmarks.ts'
 import { openRecording } from '../../../src/ui/replay/recording.ts'
 
 function landmarks(events: readonly LabEvent[]): readonly Landmark[] {
@@ -83,14 +83,14 @@ describe('landmarks', () => {
 
   it('the moment before it broke lies before the first failure, and there is none without', () => {
     const failure = { atNs: 3e9, kind: 'failure', text: '' } as const
-    expect(beforeItBroke([{ ...failure, atNs: 1e9, kind: 'fault' }, failure, { ...failure, atNs: 5e9 }])).toBe(2.9e9)
-    expect(beforeItBroke([{ ...failure, atNs: 5 }])).toBe(0)
-    expect(beforeItBroke([{ ...failure, kind: 'fault' }])).toBeNull()
+    expect(timeBeforeFirstFailure([{ ...failure, atNs: 1e9, kind: 'fault' }, failure, { ...failure, atNs: 5e9 }])).toBe(2.9e9)
+    expect(timeBeforeFirstFailure([{ ...failure, atNs: 5 }])).toBe(0)
+    expect(timeBeforeFirstFailure([{ ...failure, kind: 'fault' }])).toBeNull()
   })
 
   it('the next and the last are strictly after and before', () => {
     const all = ([1, 2, 2, 3] as const).map((atNs) => ({ atNs, kind: atNs === 2 ? ('fault' as const) : ('health' as const), text: '' }))
-    expect([nextAfter(all, 1)?.atNs, nextAfter(all, 2)?.atNs, nextAfter(all, 3)]).toEqual([2, 3, null])
-    expect([lastBefore(all, 3)?.atNs, lastBefore(all, 1), lastBefore(all, 9, ['fault'])?.atNs]).toEqual([2, null, 2])
+    expect([nextLandmark(all, 1)?.atNs, nextLandmark(all, 2)?.atNs, nextLandmark(all, 3)]).toEqual([2, 3, null])
+    expect([previousLandmark(all, 3)?.atNs, previousLandmark(all, 1), previousLandmark(all, 9, ['fault'])?.atNs]).toEqual([2, null, 2])
   })
 })

@@ -5,12 +5,12 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { emptyScene, reduceScene, type Scene, startingNode } from '../../../src/stream/scene.ts'
-import { eventOf } from '../../../src/ui/replay/event-line.ts'
+import { parseEventLine } from '../../../src/ui/replay/event-line.ts'
 import { openRecording } from '../../../src/ui/replay/recording.ts'
 
 const FIXTURE = join(import.meta.dirname, 'stale-read.jsonl')
 const lines = readFileSync(FIXTURE, 'utf8').trimEnd().split('\n')
-const events = lines.map(eventOf).filter((event) => event !== null)
+const events = lines.map(parseEventLine).filter((event) => event !== null)
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-replay-'))
 /** Before the run says what it is. */
 const opening = { mode: 'raft', nodes: ['n1', 'n2', 'n3'].map(startingNode) }

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { eventOf } from '../../../src/ui/replay/event-line.ts'
-import { helpView } from '../../../src/ui/replay/help-view.ts'
-import { frameText } from '../../../src/ui/replay/print-frame.ts'
+import { parseEventLine } from '../../../src/ui/replay/event-line.ts'
+import { replayHelpView } from '../../../src/ui/replay/help-view.ts'
+import { replayFrameText } from '../../../src/ui/replay/print-frame.ts'
 import { openRecording, type Recording } from '../../../src/ui/replay/recording.ts'
 import { ReplayScreen } from '../../../src/ui/replay/replay-screen.ts'
 import { views } from '../../../src/ui/screen/views/index.ts'
@@ -35,7 +35,7 @@ function withOneChanged(line: string, place: number, value: unknown): string {
 }
 
 function frame(atNs: number, columns = 100, rows = 30, view = '1', ascii = false): readonly string[] {
-  return frameText(recording, atNs, { columns, rows }, { colour: false, ascii }, view).split('\n')
+  return replayFrameText(recording, atNs, { columns, rows }, { colour: false, ascii }, view).split('\n')
 }
 
 describe('a frame', () => {
@@ -70,7 +70,7 @@ describe('a frame', () => {
   })
 
   it('help is not cut', () => {
-    const rows = helpView(views).rows(recording.scene, { scroll: 0, filter: '', node: null }, { columns: 80, rows: 40 }, style)
+    const rows = replayHelpView(views).rows(recording.scene, { scroll: 0, filter: '', node: null }, { columns: 80, rows: 40 }, style)
     expect(rows.flatMap((row) => row.map(({ text }) => text)).join('')).not.toContain('…')
   })
 
@@ -115,10 +115,10 @@ describe('a frame', () => {
           writeFileSync(path, odd.join('\n'))
           const run = await openRecording(path)
           try {
-            expect(run.left.lines).toBe(odd.filter((line) => eventOf(line) === null).length)
+            expect(run.left.lines).toBe(odd.filter((line) => parseEventLine(line) === null).length)
             for (const view of ['1', ...views.map(({ digit }) => digit)])
               for (const atNs of [run.end.nowNs, run.end.nowNs / 2])
-                expect(frameText(run, atNs, { columns: 120, rows: 40 }, style, view)).toContain('of ')
+                expect(replayFrameText(run, atNs, { columns: 120, rows: 40 }, style, view)).toContain('of ')
           } finally {
             run.close()
           }
@@ -136,7 +136,7 @@ describe('a frame', () => {
     '{"time":1,"type":"note","text":5}',
     '{"time":1,"type":"started","mode":"raft","nodes":1e9,"seed":1,"bug":"none","tolerates":1}',
     '{"time":1,"type":"answer","command":"get x","author":"person","answer":{"status":"odd","ms":1}}',
-  ])('counts as unread what would not draw: %s', (line) => expect(eventOf(line)).toBeNull())
+  ])('counts as unread what would not draw: %s', (line) => expect(parseEventLine(line)).toBeNull())
 
   it('has an ASCII twin of its bar', () => {
     for (const atNs of [0, 1.9e9, recording.end.nowNs])

@@ -2,7 +2,14 @@
 import { describe, expect, it } from 'vitest'
 import type { Key } from '../../../src/ui/keys.ts'
 import type { Landmark } from '../../../src/ui/replay/landmarks.ts'
-import { advance, reduceTransport, SPEEDS, speedOf, startTransport, type TransportState } from '../../../src/ui/replay/transport.ts'
+import {
+  advancePlayback,
+  initialPlaybackState,
+  type PlaybackState,
+  reducePlayback,
+  SPEEDS,
+  speedOf,
+} from '../../../src/ui/replay/transport.ts'
 
 const landmarks: readonly Landmark[] = [
   { atNs: 1e9, kind: 'health', text: 'healthy', state: 'healthy' },
@@ -20,17 +27,17 @@ const world = {
     digits: ['1', '2', '5', '?'],
     ghost: null,
     page: 10,
-    reach: () => ({ begins: 'bottom' as const, extent: 25 }),
+    scrollRange: () => ({ begins: 'bottom' as const, extent: 25 }),
   },
 }
 
-function press(state: TransportState, ...keys: readonly string[]): TransportState {
+function press(state: PlaybackState, ...keys: readonly string[]): PlaybackState {
   const read = (name: string): Key => (name.startsWith('<') ? { type: 'key', name: name.slice(1) } : { type: 'text', text: name })
-  return keys.reduce((now, name) => reduceTransport(now, read(name), world), state)
+  return keys.reduce((now, name) => reducePlayback(now, read(name), world), state)
 }
 
-const at = (seconds: number): TransportState => startTransport(seconds * 1e9)
-const seconds = (state: TransportState): number => state.cursorNs / 1e9
+const at = (seconds: number): PlaybackState => initialPlaybackState(seconds * 1e9)
+const seconds = (state: PlaybackState): number => state.cursorNs / 1e9
 
 describe('the cursor', () => {
   it.each([
@@ -70,17 +77,17 @@ describe('the cursor', () => {
   it('says why it stays', () => {
     expect(press(at(6), 'n').screen.hint?.text).toBe('no fault or failure after this')
     expect(press(at(6), 'n', ' ').screen.hint).toBeNull()
-    expect(reduceTransport(at(1), { type: 'text', text: 'b' }, { ...world, landmarks: [] }).screen.hint?.text).toMatch(/^nothing broke/)
+    expect(reducePlayback(at(1), { type: 'text', text: 'b' }, { ...world, landmarks: [] }).screen.hint?.text).toMatch(/^nothing broke/)
   })
 })
 
 describe('playing', () => {
   it('goes on with the clock, as fast as is said, and stands at the end', () => {
     const playing = press(at(1), ' ')
-    expect(advance(at(1), 500, 8e9)).toEqual(at(1))
-    expect(seconds(advance(playing, 500, 8e9))).toBe(1.5)
-    expect(seconds(advance(press(playing, '<up'), 500, 8e9))).toBe(2)
-    expect(advance(playing, 60_000, 8e9)).toMatchObject({ cursorNs: 8e9, playing: false })
+    expect(advancePlayback(at(1), 500, 8e9)).toEqual(at(1))
+    expect(seconds(advancePlayback(playing, 500, 8e9))).toBe(1.5)
+    expect(seconds(advancePlayback(press(playing, '<up'), 500, 8e9))).toBe(2)
+    expect(advancePlayback(playing, 60_000, 8e9)).toMatchObject({ cursorNs: 8e9, playing: false })
   })
 
   it('a second Space pauses, and at the end it begins again', () => {
@@ -128,7 +135,7 @@ describe('the rest of the keyboard', () => {
   })
 
   it('a paste does nothing, and neither does a letter but to say so', () => {
-    expect(reduceTransport(at(3), { type: 'paste', text: 'qqq' }, world)).toEqual(at(3))
+    expect(reducePlayback(at(3), { type: 'paste', text: 'qqq' }, world)).toEqual(at(3))
     expect(press(at(3), 'x')).toMatchObject({
       cursorNs: 3e9,
       wish: 'none',

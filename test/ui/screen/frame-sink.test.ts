@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest'
 import { FrameSink, PAINT_MS } from '../../../src/ui/screen/frame-sink.ts'
-import type { Size } from '../../../src/ui/terminal.ts'
+import type { TerminalSize } from '../../../src/ui/terminal.ts'
 import { Cells } from '../screen.ts'
 
-function start(size: Size = { columns: 10, rows: 4 }) {
+function start(size: TerminalSize = { columns: 10, rows: 4 }) {
   const cells = new Cells(size)
   const port = {
     size,
@@ -71,15 +71,15 @@ describe('the frame sink', () => {
   it('places the cursor where it was told, and hides it when told', async () => {
     const { sink, cells, settle, bytes } = start()
     sink.write('> ab')
-    sink.place({ row: 0, column: 3 })
+    sink.setCursor({ row: 0, column: 3 })
     await settle()
     expect(cells.cursor()).toEqual({ row: 0, column: 3 })
-    sink.place({ row: 0, column: 4 })
+    sink.setCursor({ row: 0, column: 4 })
     await settle()
     expect(cells.cursor()).toEqual({ row: 0, column: 4 })
     // Moving alone does not make it blink.
     expect(bytes.at(-1)).not.toContain('\x1b[?25l')
-    sink.place(null)
+    sink.setCursor(null)
     await settle()
     expect(bytes.at(-1)).toContain('\x1b[?25l')
   })
@@ -89,11 +89,11 @@ describe('the frame sink', () => {
     sink.write('one\ntwo')
     await settle()
     await new Promise<void>((done) => cells.emulator.write('\x1b[1;1Hrubbish\x1b[4;1Hrubbish', done))
-    sink.forget()
+    sink.invalidate()
     expect(await settle()).toEqual(['one', 'two'])
     cells.emulator.resize(6, 3)
     port.size = { columns: 6, rows: 3 }
-    sink.forget()
+    sink.invalidate()
     sink.write('first\nsecond\nthird\nout of sight')
     expect(await settle()).toEqual(['first', 'second', 'third'])
   })

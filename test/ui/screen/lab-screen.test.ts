@@ -2,23 +2,23 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Scene } from '../../../src/stream/scene.ts'
 import { OpeningLab } from '../../../src/ui/opening-lab.ts'
-import { PlayLab } from '../../../src/ui/play/play-lab.ts'
+import { LessonLab } from '../../../src/ui/play/play-lab.ts'
 import { LabScreen } from '../../../src/ui/screen/lab-screen.ts'
-import { LiveSource } from '../../../src/ui/screen/live-source.ts'
+import { LiveSceneSource } from '../../../src/ui/screen/live-source.ts'
 import type { Guide } from '../../../src/ui/screen/types.ts'
 import { views } from '../../../src/ui/screen/views/index.ts'
-import type { Size } from '../../../src/ui/terminal.ts'
+import type { TerminalSize } from '../../../src/ui/terminal.ts'
 import { FakeLab, healthyScene, ok } from '../fake-lab.ts'
 import { ScreenTerminal } from '../screen.ts'
 
 const open: LabScreen[] = []
 
-function start(size: Size = { columns: 100, rows: 26 }, guide: Guide | null = null, lab = new FakeLab()) {
+function start(size: TerminalSize = { columns: 100, rows: 26 }, guide: Guide | null = null, lab = new FakeLab()) {
   const terminal = new ScreenTerminal(size)
   const remembered: string[] = []
   const failed: unknown[] = []
   const screen = new LabScreen(lab, terminal, {
-    source: new LiveSource(lab, () => 0),
+    source: new LiveSceneSource(lab, () => 0),
     failed: (error) => {
       failed.push(error)
       screen.leave(1)
@@ -245,7 +245,7 @@ describe('the lab on a screen of 100 by 26', () => {
     const lab = new FakeLab()
     lab.dashboard = { command: 'splitbrain top --lab 4711', words: 'splitbrain top --lab 4711 (in another terminal)' }
     const opening = new OpeningLab(
-      Promise.resolve(new PlayLab(lab, () => false, { again: 'splitbrain play a.md', wantsViolation: () => false })),
+      Promise.resolve(new LessonLab(lab, () => false, { again: 'splitbrain play a.md', wantsViolation: () => false })),
       healthyScene,
       () => {},
     )

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { LiveSource } from '../../../src/ui/screen/live-source.ts'
+import { LiveSceneSource } from '../../../src/ui/screen/live-source.ts'
 import { FakeLab, healthyScene } from '../fake-lab.ts'
 
 beforeEach(() => void vi.useFakeTimers())
@@ -11,7 +11,7 @@ const rate = (ok: number) => ({ atNs: 0, ms: 1000, ok, fail: 0, info: 0, p50Ms: 
 function told(ok: number): number {
   const lab = new FakeLab()
   lab.scene = { ...healthyScene, tempo: [rate(ok)] }
-  const source = new LiveSource(lab, () => performance.now())
+  const source = new LiveSceneSource(lab, () => performance.now())
   const changed = vi.fn()
   const stop = source.listen(changed)
   for (let ms = 0; ms < 10_000; ms += 20) {
@@ -32,7 +32,7 @@ describe('the picture of a running lab', () => {
 
   it('is the lab’s own, and nobody is told of nothing, nor after they stopped listening', () => {
     const lab = new FakeLab()
-    const source = new LiveSource(lab, () => performance.now())
+    const source = new LiveSceneSource(lab, () => performance.now())
     const changed = vi.fn()
     const stop = source.listen(changed)
     vi.advanceTimersByTime(5000)

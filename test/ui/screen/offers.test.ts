@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { startEditor } from '../../../src/ui/line-editor.ts'
-import { bannerLines, ghostOf, nextStep, stepsIn, tipOf } from '../../../src/ui/screen/offers.ts'
-import type { Done } from '../../../src/ui/screen/tour.ts'
+import { initialEditorState } from '../../../src/ui/line-editor.ts'
+import { bannerLines, ghostText, nextTourStep, tipText, tourSteps } from '../../../src/ui/screen/offers.ts'
+import type { TourProgress } from '../../../src/ui/screen/tour.ts'
 import { healthyScene } from '../fake-lab.ts'
 
-const fresh: Done = { tried: new Set(), checked: false, verdict: null, lesson: null }
+const fresh: TourProgress = { tried: new Set(), checked: false, verdict: null, lesson: null }
 const broken = { ...healthyScene, faultCount: 1, faults: ['n4 dead'] }
 
 describe('the banner', () => {
@@ -18,12 +18,12 @@ describe('the banner', () => {
 
 describe('the next step', () => {
   it('is the next of the three, then what mends, then the verdict', () => {
-    expect(nextStep(healthyScene, fresh)).toBe('put city Oslo')
-    expect(nextStep(broken, { ...fresh, tried: new Set(['put city Oslo', 'kill leader']) })).toBe('get city')
+    expect(nextTourStep(healthyScene, fresh)).toBe('put city Oslo')
+    expect(nextTourStep(broken, { ...fresh, tried: new Set(['put city Oslo', 'kill leader']) })).toBe('get city')
     const all = { ...fresh, tried: new Set(['put city Oslo', 'kill leader', 'get city']) }
-    expect(nextStep({ ...broken, observed: { state: 'unhealthy', why: '', sinceNs: 0 } }, all)).toBe('recover')
-    expect(nextStep({ ...broken, faults: [] }, all)).toBe('check')
-    expect(nextStep({ ...broken, faults: [] }, { ...all, checked: true })).toBe('partition halves')
+    expect(nextTourStep({ ...broken, observed: { state: 'unhealthy', why: '', sinceNs: 0 } }, all)).toBe('recover')
+    expect(nextTourStep({ ...broken, faults: [] }, all)).toBe('check')
+    expect(nextTourStep({ ...broken, faults: [] }, { ...all, checked: true })).toBe('partition halves')
   })
 
   it('is a cut once the three are done, which the picture shows, then its end, and then nothing more', () => {
@@ -41,24 +41,24 @@ describe('the next step', () => {
       bent,
       observed: { state: 'degraded', why: '', sinceNs: 0 },
     } as const
-    expect(nextStep(halves, { ...fresh, tried: new Set(done) })).toBe('heal')
-    expect(tipOf(halves, fresh)).toMatch(/^each frame shows what a client gets/)
+    expect(nextTourStep(halves, { ...fresh, tried: new Set(done) })).toBe('heal')
+    expect(tipText(halves, fresh)).toMatch(/^each frame shows what a client gets/)
     const healed = { ...broken, faults: [] }
-    expect(nextStep(healed, { ...fresh, tried: new Set([...done, 'heal']) })).toBe('check')
-    expect(nextStep(healed, { ...fresh, checked: true, tried: new Set([...done, 'heal']) })).toBeNull()
+    expect(nextTourStep(healed, { ...fresh, tried: new Set([...done, 'heal']) })).toBe('check')
+    expect(nextTourStep(healed, { ...fresh, checked: true, tried: new Set([...done, 'heal']) })).toBeNull()
   })
 
   it('is the verdict as soon as nothing is broken any more, also before the tour is through', () => {
-    expect(nextStep({ ...broken, faults: [] }, fresh)).toBe('check')
+    expect(nextTourStep({ ...broken, faults: [] }, fresh)).toBe('check')
   })
 
   it('is the next lesson right after learn', () => {
-    expect(nextStep(healthyScene, { ...fresh, lesson: 'election/split-vote' })).toBe('play election/split-vote')
+    expect(nextTourStep(healthyScene, { ...fresh, lesson: 'election/split-vote' })).toBe('play election/split-vote')
   })
 
   it('is recover where too few are left for anything else to be answered', () => {
     const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '2 of 5 up' } as const
-    expect(nextStep({ ...broken, predicted }, fresh)).toBe('recover')
+    expect(nextTourStep({ ...broken, predicted }, fresh)).toBe('recover')
   })
 
   it('shows what a cut does where both sides go on: two people write, and one reads when they have met', () => {
@@ -70,52 +70,52 @@ describe('the next step', () => {
     const steps: (string | null)[] = []
     const tried = new Set<string>()
     for (let scene = apart; steps.length < 5; ) {
-      const step = nextStep(scene, { ...fresh, tried })
+      const step = nextTourStep(scene, { ...fresh, tried })
       steps.push(step)
-      if (step !== null && stepsIn(scene).includes(step)) tried.add(step)
+      if (step !== null && tourSteps(scene).includes(step)) tried.add(step)
       if (step === 'heal') scene = { ...apart, bent: [], faults: [], predicted: { ...predicted, state: 'unhealthy' } }
     }
     expect(steps).toEqual(['put trip Rome as=c1 via=n1', 'put trip Oslo as=c2 via=n3', 'heal', 'get trip', 'check'])
-    expect(tipOf(apart, fresh)).toMatch(/^each side goes on alone/)
+    expect(tipText(apart, fresh)).toMatch(/^each side goes on alone/)
     const oneLink = { ...apart, bent: [cut('n1', 'n4'), cut('n4', 'n1')] }
-    expect([nextStep(oneLink, fresh), tipOf(oneLink, fresh)], 'the others still talk with both').toEqual([
+    expect([nextTourStep(oneLink, fresh), tipText(oneLink, fresh)], 'the others still talk with both').toEqual([
       'recover',
       expect.not.stringContaining('each side'),
     ])
   })
 
   it('is nothing while it starts', () => {
-    expect(nextStep({ ...healthyScene, observed: null }, fresh)).toBeNull()
+    expect(nextTourStep({ ...healthyScene, observed: null }, fresh)).toBeNull()
   })
 })
 
 describe('ghost text', () => {
-  const editor = startEditor(['put city Oslo', 'get city', 'put city Bergen'])
+  const editor = initialEditorState(['put city Oslo', 'get city', 'put city Bergen'])
 
   it('is the offer on an empty line, the newest line that begins so on another', () => {
-    expect(ghostOf(editor, 'kill leader')).toBe('kill leader')
-    expect(ghostOf({ ...editor, line: 'put', cursor: 3 }, 'kill leader')).toBe('put city Bergen')
-    expect(ghostOf({ ...editor, line: 'put', cursor: 1 }, null)).toBeNull()
-    expect(ghostOf({ ...editor, line: 'zzz', cursor: 3 }, null)).toBeNull()
+    expect(ghostText(editor, 'kill leader')).toBe('kill leader')
+    expect(ghostText({ ...editor, line: 'put', cursor: 3 }, 'kill leader')).toBe('put city Bergen')
+    expect(ghostText({ ...editor, line: 'put', cursor: 1 }, null)).toBeNull()
+    expect(ghostText({ ...editor, line: 'zzz', cursor: 3 }, null)).toBeNull()
   })
 })
 
 describe('the tip', () => {
   it('counts what may still fail, and says what mends and what judges', () => {
-    expect(tipOf({ ...broken, observed: { state: 'degraded', why: '', sinceNs: 0 } }, fresh)).toBe(
+    expect(tipText({ ...broken, observed: { state: 'degraded', why: '', sinceNs: 0 } }, fresh)).toBe(
       'it can lose 2 more · recover undoes everything',
     )
     const lost = { ...healthyScene, ...broken, predicted: { state: 'unhealthy', uncertain: false, spare: 0, why: '2 of 5 up' } } as const
     for (const state of ['degraded', 'healthy'] as const)
-      expect(tipOf({ ...lost, observed: { state, why: '', sinceNs: 0 } }, fresh)).toBe(
+      expect(tipText({ ...lost, observed: { state, why: '', sinceNs: 0 } }, fresh)).toBe(
         'too few are left to go on · recover undoes everything',
       )
-    expect(tipOf({ ...broken, faults: [] }, fresh)).toContain('check says')
-    expect(tipOf(healthyScene, fresh)).toBe('')
+    expect(tipText({ ...broken, faults: [] }, fresh)).toContain('check says')
+    expect(tipText(healthyScene, fresh)).toBe('')
   })
 
   it('says in plain words what the verdicts come to', () => {
-    const tip = (verdict: Done['verdict']): string => tipOf({ ...broken, faults: [] }, { ...fresh, checked: true, verdict })
+    const tip = (verdict: TourProgress['verdict']): string => tipText({ ...broken, faults: [] }, { ...fresh, checked: true, verdict })
     expect(tip('valid')).toMatch(/^the store kept its promises ·/)
     expect(tip('invalid')).toMatch(/^the store broke a promise/)
     expect(tip('unknown')).toMatch(/^nobody can say/)
@@ -125,12 +125,12 @@ describe('the tip', () => {
   it('does not say that all stops where only some keys would, or have', () => {
     const observed = { state: 'degraded', why: '', sinceNs: 0 } as const
     const predicted = { state: 'degraded', uncertain: false, spare: 0, why: 'g1: 0 of 3 up, 2 needed' } as const
-    expect(tipOf({ ...broken, observed, predicted }, fresh)).toBe('it can lose no more · recover undoes everything')
+    expect(tipText({ ...broken, observed, predicted }, fresh)).toBe('it can lose no more · recover undoes everything')
   })
 
   it('fits on 80 columns behind its margin', () => {
     const mended = { ...broken, faults: [] }
-    const judged = (['valid', 'invalid', 'unknown'] as const).map((verdict) => tipOf(mended, { ...fresh, checked: true, verdict }))
-    for (const tip of [tipOf(mended, fresh), ...judged]) expect(tip.length).toBeLessThanOrEqual(78)
+    const judged = (['valid', 'invalid', 'unknown'] as const).map((verdict) => tipText(mended, { ...fresh, checked: true, verdict }))
+    for (const tip of [tipText(mended, fresh), ...judged]) expect(tip.length).toBeLessThanOrEqual(78)
   })
 })

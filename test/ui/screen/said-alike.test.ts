@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest'
 import type { LabEvent } from '../../../src/lab/types.ts'
-import { joinedText, joins } from '../../../src/ui/screen/said-alike.ts'
-import type { EventItem, Item } from '../../../src/ui/screen/transcript.ts'
+import { mergedEventText, mergeEvent } from '../../../src/ui/screen/said-alike.ts'
+import type { EventItem, TranscriptItem } from '../../../src/ui/screen/transcript.ts'
 
 const says = (node: string, words: string, seconds = 1): LabEvent => ({ time: seconds * 1e9, type: 'node', node, text: `${node} ${words}` })
 const item = (event: LabEvent): EventItem => ({ type: 'event', event, others: [] })
 
 function told(events: readonly LabEvent[]): readonly string[] {
-  const items: Item[] = []
+  const items: TranscriptItem[] = []
   for (const event of events) {
-    const joined = joins(items, event)
+    const joined = mergeEvent(items, event)
     if (joined === null) items.push(item(event))
     else items[joined.at] = joined.item
   }
-  return items.map((one) => (one.type === 'event' ? joinedText(one) : ''))
+  return items.map((one) => (one.type === 'event' ? mergedEventText(one) : ''))
 }
 
 const DOWN = 'marked n3 as down: no answer'

@@ -1,14 +1,21 @@
 import { describe, expect, it } from 'vitest'
-import { BentLinks } from '../../../src/lab/samples/bent-links.ts'
+import { LinkFaultSampler } from '../../../src/lab/samples/bent-links.ts'
 import { NetworkPlan } from '../../../src/net/plan.ts'
-import { KeyReader } from '../../../src/ui/keys.ts'
+import { KeyParser } from '../../../src/ui/keys.ts'
 import { takeEffects } from '../../../src/ui/line-editor.ts'
-import { reduceScreen, type ScreenState, settleLetter, startScreen, viewState, type World } from '../../../src/ui/screen/screen-state.ts'
+import {
+  commitHotkey,
+  initialScreenState,
+  type KeyContext,
+  reduceScreen,
+  type ScreenState,
+  viewState,
+} from '../../../src/ui/screen/screen-state.ts'
 import { healthyScene } from '../fake-lab.ts'
 
 const COMMANDS = ['get', 'heal', 'isolate', 'kill', 'partition', 'promote', 'put', 'restart', 'sleep', 'status']
 
-const world: World = {
+const world: KeyContext = {
   complete: (line, cursor) => ({
     from: 0,
     candidates: COMMANDS.filter((word) => word.startsWith(line.slice(0, cursor))),
@@ -19,13 +26,13 @@ const world: World = {
   digits: ['1', '2', '3'],
   ghost: null,
   page: 10,
-  reach: () => ({ begins: 'bottom', extent: 25 }),
+  scrollRange: () => ({ begins: 'bottom', extent: 25 }),
 }
 
 /** Types bytes as they come from a terminal. */
-function type(bytes: string, state: ScreenState = startScreen(['put city Oslo']), more: Partial<World> = {}): ScreenState {
-  const reader = new KeyReader()
-  const keys = [...reader.feed(new TextEncoder().encode(bytes)), ...reader.settle()]
+function type(bytes: string, state: ScreenState = initialScreenState(['put city Oslo']), more: Partial<KeyContext> = {}): ScreenState {
+  const reader = new KeyParser()
+  const keys = [...reader.feed(new TextEncoder().encode(bytes)), ...reader.flush()]
   return keys.reduce((now, key) => reduceScreen(now, key, { ...world, ...more }), state)
 }
 
@@ -66,8 +73,8 @@ describe('an empty line', () => {
   })
 
   it('Space holds the picture and lets it go', () => {
-    expect(type(' ').held).toBe(true)
-    expect(type('  ').held).toBe(false)
+    expect(type(' ').frozen).toBe(true)
+    expect(type('  ').frozen).toBe(false)
   })
 
   it('? opens help; arrows turn its pages; a letter closes it and types', () => {
@@ -128,8 +135,8 @@ describe('Esc', () => {
   ])('%s stands for a command once nothing follows it', (keys, lines) => {
     const pressed = type(keys, type('\x1b'))
     expect([submitted(pressed), pressed.hint?.text]).toEqual([[], `${lines.join()}; Esc takes it back`])
-    expect(submitted(settleLetter(pressed))).toEqual(lines)
-    expect(submitted(settleLetter(type('\x1b', pressed)))).toEqual([])
+    expect(submitted(commitHotkey(pressed))).toEqual(lines)
+    expect(submitted(commitHotkey(type('\x1b', pressed)))).toEqual([])
     expect(submitted(type('\x1b[A', pressed))).toEqual(lines)
   })
 
@@ -173,16 +180,16 @@ describe('Esc', () => {
 
   it('s wakes a sleeper', () => {
     const asleep = healthyScene.nodes.map((node) => ({ ...node, state: node.id === 'n4' ? ('asleep' as const) : node.state }))
-    expect(submitted(settleLetter(type('s', type('\x1b'), { nodes: asleep })))).toEqual(['wake n4'])
+    expect(submitted(commitHotkey(type('s', type('\x1b'), { nodes: asleep })))).toEqual(['wake n4'])
   })
 
   it('p heals the node that is cut off, and isolates another beside it', () => {
     const plan = new NetworkPlan()
     for (const { id } of healthyScene.nodes) plan.addEndpoint(id)
     plan.isolate(['n4'])
-    const bent = new BentLinks().look(plan)?.bent ?? []
-    expect(submitted(settleLetter(type('p', type('\x1b'), { bent })))).toEqual(['heal'])
-    expect(submitted(settleLetter(type('p', type('\x1b\x1b[A'), { bent })))).toEqual(['isolate n3'])
+    const bent = new LinkFaultSampler().sample(plan)?.bent ?? []
+    expect(submitted(commitHotkey(type('p', type('\x1b'), { bent })))).toEqual(['heal'])
+    expect(submitted(commitHotkey(type('p', type('\x1b\x1b[A'), { bent })))).toEqual(['isolate n3'])
   })
 
   it('a letter without a meaning says so and does nothing', () => {
@@ -209,9 +216,9 @@ describe('scrolling', () => {
   })
 
   it('a view that begins at its top is moved down', () => {
-    const reach = (): ReturnType<World['reach']> => ({ begins: 'top', extent: 12 })
-    expect(viewState(type('2\x1b[6~\x1b[6~', undefined, { reach })).scroll).toBe(12)
-    expect(viewState(type('2\x1b[5~', undefined, { reach })).scroll).toBe(0)
+    const reach = (): ReturnType<KeyContext['scrollRange']> => ({ begins: 'top', extent: 12 })
+    expect(viewState(type('2\x1b[6~\x1b[6~', undefined, { scrollRange: reach })).scroll).toBe(12)
+    expect(viewState(type('2\x1b[5~', undefined, { scrollRange: reach })).scroll).toBe(0)
   })
 
   it('what is run is seen', () => {

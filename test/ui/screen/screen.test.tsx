@@ -3,10 +3,10 @@ import { Box, Text } from 'ink'
 import { render } from 'ink-testing-library'
 import { describe, expect, it } from 'vitest'
 import type { Scene } from '../../../src/stream/scene.ts'
-import { frameOf, type Model } from '../../../src/ui/screen/frame.ts'
+import { buildFrame, type ScreenModel } from '../../../src/ui/screen/frame.ts'
 import RowOutput from '../../../src/ui/screen/row-output.ts'
 import { Screen } from '../../../src/ui/screen/Screen.tsx'
-import { startScreen } from '../../../src/ui/screen/screen-state.ts'
+import { initialScreenState } from '../../../src/ui/screen/screen-state.ts'
 import { views } from '../../../src/ui/screen/views/index.ts'
 import widestRow from '../../../src/ui/screen/widest-row.ts'
 import { healthyScene, ok } from '../fake-lab.ts'
@@ -14,12 +14,12 @@ import { healthyScene, ok } from '../fake-lab.ts'
 const style = { colour: false, ascii: false }
 const size = { columns: 100, rows: 26 }
 
-function model(scene: Scene = healthyScene, more: Partial<Model> = {}): Model {
+function model(scene: Scene = healthyScene, more: Partial<ScreenModel> = {}): ScreenModel {
   return {
     scene,
     heldSeconds: null,
     dashboard: null,
-    state: startScreen([]),
+    state: initialScreenState([]),
     items: [{ type: 'command', line: 'put city Oslo', sinceMs: 0, outcome: { type: 'answer', answer: ok({ node: 'n4' }) } }],
     done: { tried: new Set(), checked: false, verdict: null, lesson: null },
     views,
@@ -29,8 +29,8 @@ function model(scene: Scene = healthyScene, more: Partial<Model> = {}): Model {
   }
 }
 
-function drawn(of: Model, area = size): readonly string[] {
-  const { lastFrame, unmount } = render(<Screen {...frameOf(of, area, style).props} />)
+function drawn(of: ScreenModel, area = size): readonly string[] {
+  const { lastFrame, unmount } = render(<Screen {...buildFrame(of, area, style).props} />)
   const rows = (lastFrame() ?? '').split('\n').map((row) => row.trimEnd())
   unmount()
   return rows
@@ -56,7 +56,7 @@ describe('the screen', () => {
   })
 
   it('a view takes the place of the body and leaves the newest answer in sight', () => {
-    const rows = drawn(model(healthyScene, { state: { ...startScreen([]), view: '6' } }))
+    const rows = drawn(model(healthyScene, { state: { ...initialScreenState([]), view: '6' } }))
     expect(rows[2]).toMatch(/^ invariants/)
     expect(rows[22]).toBe('❯ put city Oslo  → ok  n4 4 ms')
     expect(rows).toHaveLength(26)
@@ -78,7 +78,7 @@ describe('the screen', () => {
     expect(rows[10]).toMatch(/^ ● healthy/)
     expect(rows[23]).toBe('❯ kill leader')
     expect(rows[25]).toMatch(/^ Enter goes on/)
-    const { props } = frameOf(model(healthyScene, { guide }), { columns: 120, rows: 30 }, style)
+    const { props } = buildFrame(model(healthyScene, { guide }), { columns: 120, rows: 30 }, style)
     expect(props.layout).toMatchObject({ beside: true, columns: 65 })
   })
 

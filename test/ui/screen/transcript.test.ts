@@ -1,24 +1,28 @@
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/lab/usage-error.ts'
-import { heldBack, type Item, transcriptRows } from '../../../src/ui/screen/transcript.ts'
-import { MAX_ITEMS, TranscriptLog } from '../../../src/ui/screen/transcript-log.ts'
-import { type Row, rowWidth } from '../../../src/ui/style.ts'
+import { anchoredScrollOffset, type TranscriptItem, transcriptRows } from '../../../src/ui/screen/transcript.ts'
+import { MAX_TRANSCRIPT_ITEMS, TranscriptLog } from '../../../src/ui/screen/transcript-log.ts'
+import { rowWidth, type StyledRow } from '../../../src/ui/style.ts'
 import { BadLine, ok } from '../fake-lab.ts'
 import { slowdown } from '../slowdown.ts'
 
 const style = { colour: true, ascii: false }
-const command = (line: string, outcome: Extract<Item, { type: 'command' }>['outcome'] = null): Item => ({
+const command = (line: string, outcome: Extract<TranscriptItem, { type: 'command' }>['outcome'] = null): TranscriptItem => ({
   type: 'command',
   line,
   sinceMs: 0,
   outcome,
 })
-const event = (type: string, text: string, more = {}): Item => ({ type: 'event', event: { time: 1.23e9, type, text, ...more }, others: [] })
+const event = (type: string, text: string, more = {}): TranscriptItem => ({
+  type: 'event',
+  event: { time: 1.23e9, type, text, ...more },
+  others: [],
+})
 const answer = (more: Parameters<typeof ok>[0] = {}) => ({ type: 'answer', answer: ok(more) }) as const
 
-function rows(items: readonly Item[], { columns = 80, height = 20, back = 0, filter = '', nowMs = 0 } = {}): readonly string[] {
+function rows(items: readonly TranscriptItem[], { columns = 80, height = 20, back = 0, filter = '', nowMs = 0 } = {}): readonly string[] {
   const drawn = transcriptRows(items, { back, filter, nowMs }, { columns, rows: height }, style)
-  return drawn.rows.map((row: Row) =>
+  return drawn.rows.map((row: StyledRow) =>
     row
       .map((one) => one.text)
       .join('')
@@ -38,17 +42,17 @@ describe('a command', () => {
     const lines = ['wait 12s # a while', 'expect term = 1 for 4s']
     const [wait, hold] = lines.map((line) => ({ line, script: 1, sinceMs: 0, abort: new AbortController(), asked: false }))
     if (wait === undefined || hold === undefined) throw new Error('two commands')
-    log.begun(wait)
-    log.begun(hold)
+    log.started(wait)
+    log.started(hold)
     const left = (nowMs: number) => rows(log.items, { nowMs }).map((row) => row.replace(/^.*? {2}(?=[█░…→])/, ''))
     wait.asked = true
-    expect(log.hear({ time: 0, type: 'command', author: 'person', text: 'wait 12s' }, 1000)).toBe(true)
+    expect(log.addEvent({ time: 0, type: 'command', author: 'person', text: 'wait 12s' }, 1000)).toBe(true)
     expect(left(4000)).toEqual([`${'█'.repeat(5)}${'░'.repeat(15)} 9 s left`, '… 4 s'])
     expect(rows(log.items, { nowMs: 4000, columns: 41 })[0]).toBe(`❯ wait 12s # a while  ${'█'.repeat(3)}${'░'.repeat(7)} 9 s left`)
     expect(rows(log.items, { nowMs: 4000, columns: 32 })[0]).toBe('❯ wait 12s # a while  9 s left')
     log.ended(wait, answer())
     hold.asked = true
-    log.hear({ time: 0, type: 'command', author: 'person', text: 'expect term = 1 for 4s' }, 13_000)
+    log.addEvent({ time: 0, type: 'command', author: 'person', text: 'expect term = 1 for 4s' }, 13_000)
     expect(left(15_000)[1]).toBe(`${'█'.repeat(10)}${'░'.repeat(10)} 2 s left`)
     expect(left(18_000)[1]).toBe('… 18 s')
   })
@@ -84,7 +88,7 @@ describe('a command', () => {
 })
 
 describe('a value of 64 kB', () => {
-  const value = (letters: number): Item => command('get long', answer({ value: 'ö'.repeat(letters) }))
+  const value = (letters: number): TranscriptItem => command('get long', answer({ value: 'ö'.repeat(letters) }))
 
   it('is drawn once for all frames of a size', () => {
     const items = [value(60_000)]
@@ -124,9 +128,9 @@ describe('the window on the transcript', () => {
     const before = [...many, waiting, event('node', 'event 50')]
     const done = command('nodes', answer({ value: 'n1  live\nn2  dead' }))
     const now = [...before.slice(9).map((item) => (item === waiting ? done : item)), event('node', 'event 51')]
-    const held = heldBack(before, now, { back: 10, filter: '', nowMs: 0 }, 80, style)
+    const held = anchoredScrollOffset(before, now, { back: 10, filter: '', nowMs: 0 }, 80, style)
     expect(rows(now, { height: 4, back: held })).toEqual(rows(before, { height: 4, back: 10 }))
-    expect(heldBack(before, now, { back: 0, filter: '', nowMs: 0 }, 80, style)).toBe(0)
+    expect(anchoredScrollOffset(before, now, { back: 0, filter: '', nowMs: 0 }, 80, style)).toBe(0)
   })
 
   it('a filter is words that all occur, and !words that do not', () => {
@@ -146,55 +150,55 @@ describe('the log of it', () => {
   it('completes the command that was meant, whatever else came in between', () => {
     const log = new TranscriptLog()
     const [a, b] = [operation('put a 1'), operation('put a 1')]
-    log.begun(a)
-    log.begun(b)
-    log.hear({ time: 1, type: 'node', text: 'n1 campaigns' }, 0)
+    log.started(a)
+    log.started(b)
+    log.addEvent({ time: 1, type: 'node', text: 'n1 campaigns' }, 0)
     log.ended(b, answer({ node: 'n2' }))
     expect(rows(log.items)).toEqual(['❯ put a 1  …', '❯ put a 1  → ok  n2 4 ms', '    0.0s · n1 campaigns'])
   })
 
   it('a command typed here is told once; one that a guide gave in the person’s name is shown with its answer', () => {
     const log = new TranscriptLog()
-    log.begun(operation('get x'))
-    log.hear({ time: 1, type: 'command', text: 'get x', author: 'person' }, 0)
-    log.hear({ time: 2, type: 'command', text: 'kill n1', author: 'person', scripted: true }, 0)
-    log.hear({ time: 3, type: 'command', text: 'kill n2', author: 'chaos' }, 0)
-    log.hear({ time: 4, type: 'answer', command: 'kill n1', author: 'person', scripted: true, answer: ok({ text: 'killed n1' }) }, 0)
+    log.started(operation('get x'))
+    log.addEvent({ time: 1, type: 'command', text: 'get x', author: 'person' }, 0)
+    log.addEvent({ time: 2, type: 'command', text: 'kill n1', author: 'person', scripted: true }, 0)
+    log.addEvent({ time: 3, type: 'command', text: 'kill n2', author: 'chaos' }, 0)
+    log.addEvent({ time: 4, type: 'answer', command: 'kill n1', author: 'person', scripted: true, answer: ok({ text: 'killed n1' }) }, 0)
     expect(rows(log.items)).toEqual(['❯ get x  …', '❯ kill n1  → ok killed n1  4 ms'])
   })
 
   it('a guide’s command in the words of one that was typed is another one, with an answer of its own', () => {
     const log = new TranscriptLog()
-    log.begun(operation('get x'))
-    log.hear({ time: 1, type: 'command', text: 'get x', author: 'person' }, 0)
-    log.hear({ time: 2, type: 'command', text: 'get x', author: 'person', scripted: true }, 0)
-    log.hear({ time: 3, type: 'answer', command: 'get x', author: 'person', answer: ok({ value: 'typed' }) }, 0)
+    log.started(operation('get x'))
+    log.addEvent({ time: 1, type: 'command', text: 'get x', author: 'person' }, 0)
+    log.addEvent({ time: 2, type: 'command', text: 'get x', author: 'person', scripted: true }, 0)
+    log.addEvent({ time: 3, type: 'answer', command: 'get x', author: 'person', answer: ok({ value: 'typed' }) }, 0)
     expect(rows(log.items)).toEqual(['❯ get x  …', '❯ get x  …'])
-    log.hear({ time: 4, type: 'answer', command: 'get x', author: 'person', scripted: true, answer: ok({ value: 'asked' }) }, 0)
+    log.addEvent({ time: 4, type: 'answer', command: 'get x', author: 'person', scripted: true, answer: ok({ value: 'asked' }) }, 0)
     expect(rows(log.items)).toEqual(['❯ get x  …', '❯ get x  → asked  4 ms'])
   })
 
   it('a command typed with & or a comment behind it is told once too', () => {
     const log = new TranscriptLog()
-    log.begun(operation('reset nodes=3 &'))
-    log.begun(operation(' get x  # is it there?'))
-    log.hear({ time: 1, type: 'command', text: 'reset nodes=3', author: 'person' }, 0)
-    log.hear({ time: 2, type: 'command', text: 'get x', author: 'person' }, 0)
+    log.started(operation('reset nodes=3 &'))
+    log.started(operation(' get x  # is it there?'))
+    log.addEvent({ time: 1, type: 'command', text: 'reset nodes=3', author: 'person' }, 0)
+    log.addEvent({ time: 2, type: 'command', text: 'get x', author: 'person' }, 0)
     expect(rows(log.items)).toEqual(['❯ reset nodes=3 &  …', '❯  get x  # is it there?  …'])
   })
 
   it('is bounded, and small stalls of a busy machine are no news', () => {
     const log = new TranscriptLog()
-    for (let at = 0; at < MAX_ITEMS + 50; at++) log.begun(operation(`get k${at}`))
-    expect(log.items).toHaveLength(MAX_ITEMS)
-    expect(log.hear({ time: 1, type: 'stall', text: 'the lab stood still for 80 ms', ms: 80 }, 0)).toBe(false)
-    expect(log.hear({ time: 1, type: 'stall', text: 'the lab stood still for 3000 ms', ms: 3000 }, 0)).toBe(true)
+    for (let at = 0; at < MAX_TRANSCRIPT_ITEMS + 50; at++) log.started(operation(`get k${at}`))
+    expect(log.items).toHaveLength(MAX_TRANSCRIPT_ITEMS)
+    expect(log.addEvent({ time: 1, type: 'stall', text: 'the lab stood still for 80 ms', ms: 80 }, 0)).toBe(false)
+    expect(log.addEvent({ time: 1, type: 'stall', text: 'the lab stood still for 3000 ms', ms: 3000 }, 0)).toBe(true)
   })
 
   it('a storm is counted, not shown', () => {
     const log = new TranscriptLog()
-    for (let at = 0; at < 500; at++) log.hear({ time: at, type: 'node', text: `n1 says ${at}` }, 0)
-    log.tell(2000)
+    for (let at = 0; at < 500; at++) log.addEvent({ time: at, type: 'node', text: `n1 says ${at}` }, 0)
+    log.reportSuppressed(2000)
     expect(log.items.length).toBeLessThan(100)
     expect(rows(log.items).at(-1)).toMatch(/and \d+ more events/)
   })

@@ -1,66 +1,66 @@
+/** Syntax and help of the data commands (`put`, `get`, `cas` and others), and of the options that modes add to them. */
 import { formatDuration } from '../../../machine/units.ts'
 import type { DataCommandSpec, DataOptionSpec } from '../../../modes/mode.ts'
-import { MOST } from '../../../modes/setting-values.ts'
+import { MAX_SETTING_VALUE } from '../../../modes/setting-values.ts'
 import type { DataOptions } from '../ast.ts'
 import type { CoreCommand } from '../command.ts'
-import type { ModeWords } from '../context.ts'
-import type { Cursor } from '../cursor.ts'
+import type { ModeSyntax } from '../context.ts'
+import type { ArgumentCursor } from '../cursor.ts'
 import type { ArgSpec, OptionSpec } from '../spec.ts'
 import { quote, type Token } from '../tokens.ts'
 
-/** Who asks whom, and for how long. */
 export const MAX_TIMEOUT_MS = 600_000
 
-export const OPTIONS: readonly OptionSpec[] = [
+export const CLIENT_OPTIONS: readonly OptionSpec[] = [
   { name: 'as', kind: 'client', help: 'the client that asks: c0, c1 …' },
   { name: 'via', kind: 'node', help: 'only this node is asked, also if it names another one that could answer' },
   { name: 'timeout', kind: 'duration', min: 1, max: MAX_TIMEOUT_MS, help: 'how long to try; 3s by default' },
 ]
 
-/** Names among the words are the mode's own; and an operation that is several asks no single node. */
-const WORDS_OPTIONS = OPTIONS.filter(({ name }) => name !== 'via')
+/** A free-form command may expand to several operations, so `via=` does not apply to it. */
+const OPTIONS_WITHOUT_VIA = CLIENT_OPTIONS.filter(({ name }) => name !== 'via')
 
 const KEY: ArgSpec = { name: 'K', kind: 'key' }
 const VALUE: ArgSpec = { name: 'V', kind: 'value' }
 const NUMBER: ArgSpec = { name: 'N', kind: 'number' }
 
-export function options(cursor: Cursor): DataOptions {
+export function parseDataOptions(cursor: ArgumentCursor): DataOptions {
   const as = cursor.text('as')
   const via = cursor.nodeOption('via')
   const timeoutMs = cursor.number('timeout')
-  const own = ownOptions(cursor)
+  const modeOptions = parseModeOptions(cursor)
   return {
     ...(as === undefined ? {} : { as }),
     ...(via === undefined ? {} : { via }),
     ...(timeoutMs === undefined ? {} : { timeoutMs }),
-    ...(Object.keys(own).length === 0 ? {} : { own }),
+    ...(Object.keys(modeOptions).length === 0 ? {} : { own: modeOptions }),
   }
 }
 
-/** Those that the mode adds. A flag is a word after the arguments. */
-function ownOptions(cursor: Cursor): Readonly<Record<string, string>> {
-  const own: Record<string, string> = {}
+/** Parses the options that the mode adds. A flag is a bare word after the arguments. */
+function parseModeOptions(cursor: ArgumentCursor): Readonly<Record<string, string>> {
+  const modeOptions: Record<string, string> = {}
   for (const { name, kind } of dataOptionsOf(cursor.context.mode, cursor.spec.name)) {
     const value = kind === 'flag' ? (cursor.takeWord(name) ? 'on' : undefined) : (cursor.text(name) ?? cursor.number(name))
-    if (value !== undefined) own[name] = String(value)
+    if (value !== undefined) modeOptions[name] = String(value)
   }
-  return own
+  return modeOptions
 }
 
-export function dataOptionsOf(mode: ModeWords, operation: string): readonly DataOptionSpec[] {
+export function dataOptionsOf(mode: ModeSyntax, operation: string): readonly DataOptionSpec[] {
   return (mode.dataOptions ?? []).filter(({ operations }) => operations.includes(operation))
 }
 
-/** A data command as this mode has it: with the options and flag words that the mode adds to it. */
-export function withDataOptions(command: CoreCommand, mode: ModeWords): CoreCommand {
-  const own = dataOptionsOf(mode, command.name)
-  if (own.length === 0) return command
-  const flags = own.filter(({ kind }) => kind === 'flag')
+/** Extends a data command with the options and flags that the mode adds to it. */
+export function withDataOptions(command: CoreCommand, mode: ModeSyntax): CoreCommand {
+  const modeOptions = dataOptionsOf(mode, command.name)
+  if (modeOptions.length === 0) return command
+  const flags = modeOptions.filter(({ kind }) => kind === 'flag')
   return {
     ...command,
     usage: command.usage.map((form) => [form, ...flags.map(({ name }) => `[${name}]`)].join(' ')),
     args: [...command.args, ...flags.map(({ name }): ArgSpec => ({ name, kind: 'word', choices: [name], optional: true }))],
-    options: [...command.options, ...own.flatMap(asOption)],
+    options: [...command.options, ...modeOptions.flatMap(asOption)],
   }
 }
 
@@ -69,15 +69,15 @@ function asOption({ name, kind, choices, help }: DataOptionSpec): readonly Optio
     case 'flag':
       return []
     case 'count':
-      return [{ name, kind, min: 1, max: MOST, help }]
+      return [{ name, kind, min: 1, max: MAX_SETTING_VALUE, help }]
     case 'choice':
     case 'text':
       return [{ name, kind, help, ...(choices === undefined ? {} : { choices }) }]
   }
 }
 
-/** The operations that only this mode has, as commands. */
-export function modeDataCommands(mode: ModeWords): CoreCommand[] {
+/** Builds commands from the mode's own data operations. */
+export function modeDataCommands(mode: ModeSyntax): CoreCommand[] {
   return (mode.dataCommands ?? []).map((spec) => {
     const { value, ...words } = spec
     const isWords = value?.kind === 'words'
@@ -87,39 +87,39 @@ export function modeDataCommands(mode: ModeWords): CoreCommand[] {
       args: value?.kind === 'text' || isWords ? [KEY, VALUE] : [KEY],
       options:
         value?.kind === 'for'
-          ? [{ name: 'for', kind: 'duration', min: 1, help: value.help }, ...OPTIONS]
+          ? [{ name: 'for', kind: 'duration', min: 1, help: value.help }, ...CLIENT_OPTIONS]
           : isWords
-            ? WORDS_OPTIONS
-            : OPTIONS,
+            ? OPTIONS_WITHOUT_VIA
+            : CLIENT_OPTIONS,
       ...(isWords && { reads: 'free' }),
       parse: (cursor) => ({
         name: 'mode-data',
         word: spec.name,
         key: cursor.key(),
-        value: askedFor(spec, cursor),
-        options: options(cursor),
+        value: parseModeValue(spec, cursor),
+        options: parseDataOptions(cursor),
       }),
     }
   })
 }
 
-function askedFor({ value }: DataCommandSpec, cursor: Cursor): string | null {
+function parseModeValue({ value }: DataCommandSpec, cursor: ArgumentCursor): string | null {
   if (value === undefined) return null
   if (value.kind === 'text') return labelledValue(cursor, value.label)
-  if (value.kind === 'words') return allWords(cursor)
+  if (value.kind === 'words') return restOfLine(cursor)
   const ms = cursor.number('for')
-  return ms === undefined ? value.fallback : formatDuration(ms)
+  return ms === undefined ? value.defaultValue : formatDuration(ms)
 }
 
-/** People copy a value from an answer together with its label and colon: `done jobs receipt 2.2:`. */
-function labelledValue(cursor: Cursor, label: string | undefined): string {
+/** Accepts a value that was pasted from an answer with its label and colon: `done jobs receipt 2.2:`. */
+function labelledValue(cursor: ArgumentCursor, label: string | undefined): string {
   if (label === undefined) return cursor.value()
   cursor.takeWord(label)
   return cursor.value().replace(/:$/, '')
 }
 
-/** What is left of the line, in its order; quotes stay, so that "null" and null are two things. */
-function allWords(cursor: Cursor): string {
+/** Returns the remaining tokens in their original order. Quotes are preserved, so that "null" differs from null. */
+function restOfLine(cursor: ArgumentCursor): string {
   const words: Token[] = []
   while (!cursor.atEnd) words.push(cursor.wordToken('a value'))
   return [...words, ...cursor.settings]
@@ -141,8 +141,8 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'stores a value',
     examples: ['put city Oslo', 'put city "New York" as=c2 timeout=1s'],
     args: [KEY, VALUE],
-    options: OPTIONS,
-    parse: (cursor) => ({ name: 'put', key: cursor.key(), value: cursor.value(), options: options(cursor) }),
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'put', key: cursor.key(), value: cursor.value(), options: parseDataOptions(cursor) }),
   },
   {
     name: 'get',
@@ -151,8 +151,8 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'reads a value; none if there is none',
     examples: ['get city', 'get city via=n3'],
     args: [KEY],
-    options: OPTIONS,
-    parse: (cursor) => ({ name: 'get', key: cursor.key(), options: options(cursor) }),
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'get', key: cursor.key(), options: parseDataOptions(cursor) }),
   },
   {
     name: 'del',
@@ -161,8 +161,8 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'removes a value',
     examples: ['del city'],
     args: [KEY],
-    options: OPTIONS,
-    parse: (cursor) => ({ name: 'del', key: cursor.key(), options: options(cursor) }),
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'del', key: cursor.key(), options: parseDataOptions(cursor) }),
   },
   {
     name: 'cas',
@@ -171,13 +171,13 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'stores NEW only if the value is OLD; none stands for no value',
     examples: ['cas seat none Ada', 'cas seat Ada Grace'],
     args: [KEY, { name: 'OLD', kind: 'value' }, { name: 'NEW', kind: 'value' }],
-    options: OPTIONS,
+    options: CLIENT_OPTIONS,
     parse: (cursor) => ({
       name: 'cas',
       key: cursor.key(),
       old: cursor.valueOrNone('the old value'),
       new: cursor.valueOrNone('the new value'),
-      options: options(cursor),
+      options: parseDataOptions(cursor),
     }),
   },
   {
@@ -187,8 +187,8 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'adds a number and answers the sum; no value counts as 0',
     examples: ['add balance 10', 'add balance -2.5'],
     args: [KEY, NUMBER],
-    options: OPTIONS,
-    parse: (cursor) => ({ name: 'add', key: cursor.key(), amount: cursor.decimal(), options: options(cursor) }),
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'add', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),
   },
   {
     name: 'mul',
@@ -197,8 +197,8 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'multiplies by a number and answers the product',
     examples: ['mul balance 1.05'],
     args: [KEY, NUMBER],
-    options: OPTIONS,
-    parse: (cursor) => ({ name: 'mul', key: cursor.key(), amount: cursor.decimal(), options: options(cursor) }),
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'mul', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),
   },
   {
     name: 'append',
@@ -207,8 +207,8 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'adds text at the end of the value and answers the whole',
     examples: ['append log a'],
     args: [KEY, VALUE],
-    options: OPTIONS,
-    parse: (cursor) => ({ name: 'append', key: cursor.key(), value: cursor.value(), options: options(cursor) }),
+    options: CLIENT_OPTIONS,
+    parse: (cursor) => ({ name: 'append', key: cursor.key(), value: cursor.value(), options: parseDataOptions(cursor) }),
   },
   {
     name: 'resolve',
@@ -217,12 +217,12 @@ export const dataCommands: readonly CoreCommand[] = [
     help: 'puts one value in the place of the siblings of a key; union keeps them all in it',
     examples: ['resolve cart union', 'resolve cart milk'],
     args: [KEY, { name: 'V', kind: 'value', choices: ['union'] }],
-    options: OPTIONS,
+    options: CLIENT_OPTIONS,
     parse: (cursor) => ({
       name: 'resolve',
       key: cursor.key(),
       value: cursor.takeWord('union') ? null : cursor.value(),
-      options: options(cursor),
+      options: parseDataOptions(cursor),
     }),
   },
 ]

@@ -1,41 +1,42 @@
-import { CHAOS_FAULTS, type CommandBody, USUAL_CHAOS } from '../ast.ts'
+/** Syntax and help of `clock`, `disk`, `chaos`, `load`, `recover` and `reset`. */
+import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../ast.ts'
 import { type CoreCommand, NO_OPTIONS } from '../command.ts'
-import { type ModeWords, modesOf } from '../context.ts'
-import type { Cursor } from '../cursor.ts'
+import { type ModeSyntax, modesOf } from '../context.ts'
+import type { ArgumentCursor } from '../cursor.ts'
 import { reject } from '../errors.ts'
-import { allSettings, MOST_NODES, modeNamed, readSetting } from '../settings.ts'
+import { allSettings, MAX_NODES, readSetting, requireMode } from '../settings.ts'
 import type { ArgSpec } from '../spec.ts'
 
 const NODES: ArgSpec = { name: 'S', kind: 'nodes' }
-/** Those on keys, which most modes have; a mode adds its own. */
+/** The key-value operations that a load can mix. A mode may add its own. */
 const LOAD_OPERATIONS = ['put', 'get', 'del', 'cas', 'add', 'mul', 'append']
-/** What a load does when nobody says, of those that the mode has. */
-const USUAL_MIX: readonly (readonly [string, number])[] = [
+/** The default operation weights of `load`, filtered by what the mode supports. */
+const DEFAULT_MIX: readonly (readonly [string, number])[] = [
   ['put', 40],
   ['get', 50],
   ['cas', 10],
 ]
 
-function usualMix(mode: ModeWords): readonly (readonly [string, number])[] {
-  return [...USUAL_MIX.filter(([name]) => mode.operations.includes(name)), ...Object.entries(mode.loadMix ?? {})]
+function defaultMix(mode: ModeSyntax): readonly (readonly [string, number])[] {
+  return [...DEFAULT_MIX.filter(([name]) => mode.operations.includes(name)), ...Object.entries(mode.loadMix ?? {})]
 }
 
-/** The load command as this mode has it: a mix of operations that its clients understand. */
-export function withOperations(command: CoreCommand, mode: ModeWords): CoreCommand {
+/** Adapts the `load` command to the operations that the mode supports. */
+export function withModeLoadMix(command: CoreCommand, mode: ModeSyntax): CoreCommand {
   const names = [...LOAD_OPERATIONS.filter((name) => mode.operations.includes(name)), ...Object.keys(mode.loadMix ?? {})]
-  const shown = usualMix(mode)
+  const shown = defaultMix(mode)
     .map(([name, weight]) => `${name}:${weight}`)
     .join(',')
-  const mended = (text: string): string => text.replace('mix=put:40,get:50,cas:10', `mix=${shown}`)
+  const withModeMix = (text: string): string => text.replace('mix=put:40,get:50,cas:10', `mix=${shown}`)
   return {
     ...command,
-    usage: command.usage.map(mended),
-    examples: command.examples.map(mended),
+    usage: command.usage.map(withModeMix),
+    examples: command.examples.map(withModeMix),
     options: command.options.map((option) => (option.name === 'mix' ? { ...option, choices: names } : option)),
   }
 }
 
-export const disturbCommands: readonly CoreCommand[] = [
+export const disturbanceCommands: readonly CoreCommand[] = [
   {
     name: 'clock',
     group: 'clock and disk',
@@ -44,7 +45,7 @@ export const disturbCommands: readonly CoreCommand[] = [
     examples: ['clock n1 +60s', 'clock leader drift=-1%', 'clock all ok'],
     args: [NODES, { name: 'JUMP', kind: 'skew', choices: ['ok'], optional: true }],
     options: [{ name: 'drift', kind: 'signed-percent', help: 'time runs this much faster, or slower with -' }],
-    parse: clock,
+    parse: parseClock,
   },
   {
     name: 'disk',
@@ -54,7 +55,7 @@ export const disturbCommands: readonly CoreCommand[] = [
     examples: ['disk leader slow=200ms', 'disk n2 full', 'disk n2 ok'],
     args: [NODES, { name: 'FAULT', kind: 'word', choices: ['full', 'fail', 'flip', 'ok'], optional: true }],
     options: [{ name: 'slow', kind: 'duration', max: 60_000, help: 'every sync takes this much longer' }],
-    parse: disk,
+    parse: parseDisk,
   },
   {
     name: 'chaos',
@@ -69,7 +70,7 @@ export const disturbCommands: readonly CoreCommand[] = [
       { name: 'hold', kind: 'duration', min: 50, help: 'each lasts this long; 3s by default' },
       { name: 'keep', kind: 'choice', choices: ['majority', 'none'], help: 'majority: never more than f nodes out at once' },
     ],
-    parse: chaos,
+    parse: parseChaos,
   },
   {
     name: 'load',
@@ -87,7 +88,7 @@ export const disturbCommands: readonly CoreCommand[] = [
       { name: 'spread', kind: 'choice', choices: ['even', 'zipf'], help: 'zipf: the tenth key is asked a tenth as often as the first' },
       { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'how long each tries; 3s by default' },
     ],
-    parse: load,
+    parse: parseLoad,
   },
   {
     name: 'recover',
@@ -108,35 +109,35 @@ export const disturbCommands: readonly CoreCommand[] = [
     args: [{ name: 'NAME=VALUE', kind: 'setting', optional: true }],
     options: NO_OPTIONS,
     reads: 'free',
-    parse: reset,
+    parse: parseReset,
   },
 ]
 
-function clock(cursor: Cursor): CommandBody {
-  const nodes = cursor.nodes(jumps(cursor))
+function parseClock(cursor: ArgumentCursor): CommandBody {
+  const nodes = cursor.nodes(clockStopWords(cursor))
   const drift = cursor.number('drift')
   if (drift !== undefined) return { name: 'clock', nodes, change: { kind: 'drift', fraction: drift } }
   if (cursor.takeWord('ok')) return { name: 'clock', nodes, change: { kind: 'ok' } }
   return { name: 'clock', nodes, change: { kind: 'skew', ms: cursor.skew() } }
 }
 
-/** The word where the node set ends: `ok`, or what starts with a sign. */
-function jumps(cursor: Cursor): string[] {
+/** Returns the words that end the node set of `clock`: `ok`, and any word that starts with + or -. */
+function clockStopWords(cursor: ArgumentCursor): string[] {
   const signed = cursor.line.tokens.filter((token) => token.kind === 'word' && /^[+-]/.test(token.text))
   return ['ok', ...signed.map((token) => (token.kind === 'word' ? token.text : ''))]
 }
 
 const DISK_FAULTS = ['full', 'fail', 'flip', 'ok'] as const
-/** Faults of a disk that are typed in another way. */
-const SAID_OTHERWISE = new Map<string, (nodes: string) => string>([
+/** Disk faults that need a different syntax, each with the command to suggest. */
+const DISK_FAULT_REDIRECTS = new Map<string, (nodes: string) => string>([
   ['slow', (nodes) => `disk ${nodes} slow=200ms`],
   ['torn', (nodes) => `powercut ${nodes} torn`],
   ['wipe', (nodes) => `wipe ${nodes}`],
 ])
 
-function disk(cursor: Cursor): CommandBody {
-  const nodes = cursor.nodes([...DISK_FAULTS, ...SAID_OTHERWISE.keys()])
-  for (const [word, instead] of SAID_OTHERWISE) {
+function parseDisk(cursor: ArgumentCursor): CommandBody {
+  const nodes = cursor.nodes([...DISK_FAULTS, ...DISK_FAULT_REDIRECTS.keys()])
+  for (const [word, instead] of DISK_FAULT_REDIRECTS) {
     const { column } = cursor
     if (cursor.takeWord(word)) reject(`disk has no fault "${word}"; type: ${instead(nodes.text)}`, column)
   }
@@ -145,16 +146,16 @@ function disk(cursor: Cursor): CommandBody {
   return { name: 'disk', nodes, change: { kind: cursor.oneOf(DISK_FAULTS) } }
 }
 
-function startOrStop(cursor: Cursor): 'start' | 'stop' {
+function startOrStop(cursor: ArgumentCursor): 'start' | 'stop' {
   const column = cursor.column
   const what = cursor.oneOf(['start', 'stop'] as const)
   if (what === 'stop' && Object.keys(cursor.options()).length > 0) reject(`${cursor.spec.name} stop takes no options`, column)
   return what
 }
 
-function chaos(cursor: Cursor): CommandBody {
+function parseChaos(cursor: ArgumentCursor): CommandBody {
   if (startOrStop(cursor) === 'stop') return { name: 'chaos', change: { kind: 'stop' } }
-  const wanted = cursor.list('faults') ?? USUAL_CHAOS
+  const wanted = cursor.list('faults') ?? DEFAULT_CHAOS_FAULTS
   return {
     name: 'chaos',
     change: {
@@ -167,7 +168,7 @@ function chaos(cursor: Cursor): CommandBody {
   }
 }
 
-function load(cursor: Cursor): CommandBody {
+function parseLoad(cursor: ArgumentCursor): CommandBody {
   if (startOrStop(cursor) === 'stop') return { name: 'load', change: { kind: 'stop' } }
   return {
     name: 'load',
@@ -176,7 +177,7 @@ function load(cursor: Cursor): CommandBody {
       clients: cursor.number('clients') ?? 3,
       keys: cursor.number('keys') ?? 10,
       ratePerSecond: cursor.number('rate') ?? 200,
-      mix: cursor.weights('mix') ?? Object.fromEntries(usualMix(cursor.context.mode)),
+      mix: cursor.weights('mix') ?? Object.fromEntries(defaultMix(cursor.context.mode)),
       hot: cursor.number('hot') ?? 0,
       spread: cursor.text('spread') === 'zipf' ? 'zipf' : 'even',
       timeoutMs: cursor.number('timeout') ?? 3000,
@@ -184,16 +185,16 @@ function load(cursor: Cursor): CommandBody {
   }
 }
 
-function reset(cursor: Cursor): CommandBody {
+function parseReset(cursor: ArgumentCursor): CommandBody {
   const { context } = cursor
   const modeToken = cursor.settings.find(({ name }) => name === 'mode')
-  const mode = modeToken === undefined ? context.mode : modeNamed(modesOf(context), modeToken.value, modeToken.valueStart + 1)
+  const mode = modeToken === undefined ? context.mode : requireMode(modesOf(context), modeToken.value, modeToken.valueStart + 1)
   const settings = allSettings(mode, modesOf(context))
   const changes = cursor.settings.map((token) => readSetting(settings, token.name, token.value, token.start + 1, token.valueStart + 1))
   const nodes = changes.find(({ name }) => name === 'nodes')
   return {
     name: 'reset',
-    nodes: nodes === undefined ? null : Math.min(Number(nodes.value), MOST_NODES),
+    nodes: nodes === undefined ? null : Math.min(Number(nodes.value), MAX_NODES),
     mode: modeToken === undefined ? null : mode.name,
     settings: changes.filter(({ name }) => name !== 'nodes' && name !== 'mode'),
   }

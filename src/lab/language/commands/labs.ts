@@ -1,6 +1,7 @@
+/** Syntax and help of `help`, `learn`, `play`, `save`, `run` and `quit`. */
 import { type CoreCommand, NO_OPTIONS } from '../command.ts'
 
-export const labCommands: readonly CoreCommand[] = [
+export const sessionCommands: readonly CoreCommand[] = [
   {
     name: 'help',
     group: 'lab',

@@ -1,22 +1,23 @@
+/** Syntax and help of the read-only commands, such as `status`, `log`, `peek` and `check`. */
 import { type CoreCommand, NO_OPTIONS } from '../command.ts'
-import { belongsElsewhere, checkNames, liveCheckNames } from '../context.ts'
-import type { Cursor } from '../cursor.ts'
-import { reject, rejectLater } from '../errors.ts'
-import { readEvent } from '../event-refs.ts'
-import { nearest } from '../nearest.ts'
-import { either } from '../settings.ts'
+import { checkNames, liveCheckNames, otherModeHint } from '../context.ts'
+import type { ArgumentCursor } from '../cursor.ts'
+import { reject, rejectUnavailable } from '../errors.ts'
+import { parseEventReference } from '../event-refs.ts'
+import { nearestWord } from '../nearest.ts'
+import { joinWithOr } from '../settings.ts'
 import type { ArgSpec } from '../spec.ts'
 
 const NODES: ArgSpec = { name: 'S', kind: 'nodes' }
 
-function plain(name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report', help: string): CoreCommand {
+function commandWithoutArgs(name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report', help: string): CoreCommand {
   return { name, group: 'look', usage: [name], help, examples: [name], args: [], options: NO_OPTIONS, parse: () => ({ name }) }
 }
 
-export const lookCommands: readonly CoreCommand[] = [
-  plain('status', 'how well the cluster works, and the faults in force'),
-  plain('nodes', 'one line a node: state, role, log'),
-  plain('links', 'the links that are cut or bent, and what passed'),
+export const inspectionCommands: readonly CoreCommand[] = [
+  commandWithoutArgs('status', 'how well the cluster works, and the faults in force'),
+  commandWithoutArgs('nodes', 'one line a node: state, role, log'),
+  commandWithoutArgs('links', 'the links that are cut or bent, and what passed'),
   {
     name: 'log',
     group: 'look',
@@ -61,7 +62,7 @@ export const lookCommands: readonly CoreCommand[] = [
       { name: 'B', kind: 'event' },
     ],
     options: NO_OPTIONS,
-    parse: (cursor) => ({ name: 'before', first: event(cursor), second: event(cursor) }),
+    parse: (cursor) => ({ name: 'before', first: parseEventRef(cursor), second: parseEventRef(cursor) }),
   },
   {
     name: 'offset',
@@ -76,9 +77,9 @@ export const lookCommands: readonly CoreCommand[] = [
     options: NO_OPTIONS,
     parse: (cursor) => ({ name: 'offset', first: cursor.nodesWord(), second: cursor.nodesWord() }),
   },
-  plain('ops', 'the operations so far'),
-  plain('events', 'what happened so far'),
-  plain('metrics', 'counters of nodes and network'),
+  commandWithoutArgs('ops', 'the operations so far'),
+  commandWithoutArgs('events', 'what happened so far'),
+  commandWithoutArgs('metrics', 'counters of nodes and network'),
   {
     name: 'check',
     group: 'look',
@@ -87,23 +88,23 @@ export const lookCommands: readonly CoreCommand[] = [
     examples: ['check'],
     args: [{ name: 'NAME', kind: 'check', optional: true }],
     options: NO_OPTIONS,
-    parse: (cursor) => ({ name: 'check', checker: cursor.atEnd ? null : checker(cursor) }),
+    parse: (cursor) => ({ name: 'check', checker: cursor.atEnd ? null : parseCheckName(cursor) }),
   },
-  plain('report', 'writes all that happened so far as one HTML page into the run folder'),
+  commandWithoutArgs('report', 'writes all that happened so far as one HTML page into the run folder'),
 ]
 
-function event(cursor: Cursor): string {
+function parseEventRef(cursor: ArgumentCursor): string {
   const { column } = cursor
   const variable = cursor.variable()
-  return variable === null ? readEvent({ text: cursor.word('an event'), column }, cursor.context) : `$${variable}`
+  return variable === null ? parseEventReference({ text: cursor.word('an event'), column }, cursor.context) : `$${variable}`
 }
 
-function checker(cursor: Cursor): string {
+function parseCheckName(cursor: ArgumentCursor): string {
   const { column } = cursor
   const name = cursor.word('a check')
   const names = checkNames(cursor.context)
   if (names.includes(name)) return name
-  const elsewhere = belongsElsewhere(cursor.context, name, (mode) => liveCheckNames(mode).includes(name))
-  if (elsewhere !== undefined) rejectLater(elsewhere, column)
-  reject(`unknown check ${name}; there is ${either(names)}`, column, nearest(name, names))
+  const elsewhere = otherModeHint(cursor.context, name, (mode) => liveCheckNames(mode).includes(name))
+  if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
+  reject(`unknown check ${name}; there is ${joinWithOr(names)}`, column, nearestWord(name, names))
 }

@@ -1,14 +1,15 @@
+/** Syntax and help of `join`, `leave`, `remove`, `promote` and `transfer`, and of a mode's own administrative commands. */
 import { parseCount } from '../../../machine/units.ts'
 import type { CoreCommand } from '../command.ts'
-import type { ModeWords } from '../context.ts'
-import type { Cursor } from '../cursor.ts'
+import type { ModeSyntax } from '../context.ts'
+import type { ArgumentCursor } from '../cursor.ts'
 import { reject } from '../errors.ts'
-import { MAX_TIMEOUT_MS, OPTIONS, options } from './data.ts'
+import { CLIENT_OPTIONS, MAX_TIMEOUT_MS, parseDataOptions } from './data.ts'
 
-/** More nodes than a machine has room for; keeps names sane. */
-const MOST = 999
+/** A sanity limit on node names, far above what one host can run. */
+const MAX_NODE_NUMBER = 999
 
-export const memberCommands: readonly CoreCommand[] = [
+export const membershipCommands: readonly CoreCommand[] = [
   {
     name: 'join',
     group: 'members',
@@ -17,7 +18,7 @@ export const memberCommands: readonly CoreCommand[] = [
     examples: ['join n6', 'join n6 seed=n1'],
     args: [{ name: 'N', kind: 'word' }],
     options: [{ name: 'seed', kind: 'node', help: 'the node it asks first; the first live one by default' }],
-    parse: (cursor) => ({ name: 'join', node: newcomer(cursor), seed: cursor.nodeOption('seed') ?? null, standby: false }),
+    parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: cursor.nodeOption('seed') ?? null, standby: false }),
   },
   {
     name: 'leave',
@@ -63,15 +64,15 @@ export const memberCommands: readonly CoreCommand[] = [
   },
 ]
 
-const STAYS: CoreCommand['options'][number] = {
+const KEEP_PROCESS_OPTION: CoreCommand['options'][number] = {
   name: 'process',
   kind: 'choice',
   choices: ['runs'],
   help: 'it is not stopped, and goes on as one that has not heard that it was removed',
 }
 
-/** Where a log says who belongs, its leader sees to it: nobody else can be asked. */
-const LOGGED: readonly CoreCommand[] = [
+/** Variants for modes that keep membership in the replicated log. The leader handles every change, so there is no `seed=` or `via=`. */
+const LOG_BASED_COMMANDS: readonly CoreCommand[] = [
   {
     name: 'join',
     group: 'members',
@@ -80,7 +81,7 @@ const LOGGED: readonly CoreCommand[] = [
     examples: ['join n6', 'join n6 as=learner'],
     args: [{ name: 'N', kind: 'word' }],
     options: [{ name: 'as', kind: 'choice', choices: ['learner'], help: 'it gets the log and does not vote until promote' }],
-    parse: (cursor) => ({ name: 'join', node: newcomer(cursor), seed: null, standby: cursor.text('as') === 'learner' }),
+    parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: null, standby: cursor.text('as') === 'learner' }),
   },
   {
     name: 'leave',
@@ -89,7 +90,7 @@ const LOGGED: readonly CoreCommand[] = [
     help: 'takes a node out of the cluster, dead or alive, then stops it; refused where too few would be left',
     examples: ['leave n2', 'leave leader', 'leave n2 process=runs'],
     args: [{ name: 'S', kind: 'nodes' }],
-    options: [STAYS],
+    options: [KEEP_PROCESS_OPTION],
     parse: (cursor) => ({ name: 'leave', nodes: cursor.nodes(), via: null, stays: cursor.text('process') === 'runs' }),
   },
   {
@@ -99,12 +100,12 @@ const LOGGED: readonly CoreCommand[] = [
     help: 'the same as leave: a majority of the others has what the node has',
     examples: ['remove n2'],
     args: [{ name: 'S', kind: 'nodes' }],
-    options: [STAYS],
+    options: [KEEP_PROCESS_OPTION],
     parse: (cursor) => ({ name: 'remove', nodes: cursor.nodes(), via: null, stays: cursor.text('process') === 'runs' }),
   },
 ]
 
-const TIMEOUT: CoreCommand['options'][number] = {
+const TIMEOUT_OPTION: CoreCommand['options'][number] = {
   name: 'timeout',
   kind: 'duration',
   min: 1,
@@ -112,42 +113,42 @@ const TIMEOUT: CoreCommand['options'][number] = {
   help: 'how long to wait for the answer; the change may still happen after that',
 }
 
-export function withMembers(command: CoreCommand, { logsMembers }: ModeWords): CoreCommand {
-  if (!memberCommands.includes(command)) return command
-  const own = (logsMembers === true ? LOGGED.find(({ name }) => name === command.name) : undefined) ?? command
+export function withModeMembership(command: CoreCommand, { membershipInLog: logsMembers }: ModeSyntax): CoreCommand {
+  if (!membershipCommands.includes(command)) return command
+  const variant = (logsMembers === true ? LOG_BASED_COMMANDS.find(({ name }) => name === command.name) : undefined) ?? command
   return {
-    ...own,
-    options: [...own.options, TIMEOUT],
+    ...variant,
+    options: [...variant.options, TIMEOUT_OPTION],
     parse: (cursor, inner) => {
       const timeoutMs = cursor.number('timeout')
-      return { ...own.parse(cursor, inner), ...(timeoutMs !== undefined && { timeoutMs }) }
+      return { ...variant.parse(cursor, inner), ...(timeoutMs !== undefined && { timeoutMs }) }
     },
   }
 }
 
-/** The operations on the cluster that only this mode has, as commands: a client asks for them as it asks for data. */
-export function modeClusterCommands({ clusterCommands = [] }: ModeWords): CoreCommand[] {
-  return clusterCommands.map(({ name, usage, help, examples, words }) => ({
+/** Builds commands from the mode's own administrative operations. A client sends them like data operations. */
+export function modeClusterCommands({ clusterCommands = [] }: ModeSyntax): CoreCommand[] {
+  return clusterCommands.map(({ name, usage, help, examples, argumentHints: words }) => ({
     name,
     group: 'members',
     usage,
     help,
     examples,
     args: words === undefined ? [{ name: 'S', kind: 'nodes' }] : words.map(() => ({ name: 'W', kind: 'word' })),
-    options: OPTIONS,
+    options: CLIENT_OPTIONS,
     parse: (cursor) => ({
       name: 'mode-cluster',
       word: name,
       about: words?.map((what) => cursor.word(what)) ?? cursor.nodes(),
-      options: options(cursor),
+      options: parseDataOptions(cursor),
     }),
   }))
 }
 
-/** `add g3`: with nothing behind it, a word like this is no key that a number is added to. */
-export function withAlias(command: CoreCommand, { clusterCommands = [] }: ModeWords): CoreCommand {
+/** Lets `add g3` stand for the mode's add-group command, if the key matches its pattern and no amount follows. */
+export function withAlias(command: CoreCommand, { clusterCommands = [] }: ModeSyntax): CoreCommand {
   const spec = clusterCommands.find(({ alias }) => alias?.command === command.name)
-  const like = spec?.alias?.like
+  const like = spec?.alias?.pattern
   if (command.name !== 'add' || spec === undefined || like === undefined) return command
   const forms = spec.usage.map((form) => form.replace(spec.name, command.name))
   return {
@@ -157,18 +158,18 @@ export function withAlias(command: CoreCommand, { clusterCommands = [] }: ModeWo
     args: command.args.map((arg, i) => (i === 0 ? arg : { ...arg, optional: true })),
     parse: (cursor) => {
       const key = cursor.key()
-      if (cursor.atEnd && like.test(key)) return { name: 'mode-cluster', word: spec.name, about: [key], options: options(cursor) }
-      return { name: 'add', key, amount: cursor.decimal(), options: options(cursor) }
+      if (cursor.atEnd && like.test(key)) return { name: 'mode-cluster', word: spec.name, about: [key], options: parseDataOptions(cursor) }
+      return { name: 'add', key, amount: cursor.decimal(), options: parseDataOptions(cursor) }
     },
   }
 }
 
-function newcomer(cursor: Cursor): string | { readonly variable: string } {
+function parseJoiningNode(cursor: ArgumentCursor): string | { readonly variable: string } {
   const { column } = cursor
   const variable = cursor.variable()
   if (variable !== null) return { variable }
   const word = cursor.word('a node')
   const number = parseCount(word.replace(/^n/, ''))
-  if (number === null || number < 1 || number > MOST) reject(`a node that joins is named n6 or 6, not "${word}"`, column)
+  if (number === null || number < 1 || number > MAX_NODE_NUMBER) reject(`a node that joins is named n6 or 6, not "${word}"`, column)
   return `n${number}`
 }

@@ -1,14 +1,15 @@
-import type { LinkBend, PartitionShape, SetExpr, SetItem, Topology } from '../ast.ts'
+/** Syntax and help of `partition`, `isolate`, `cut`, `heal`, `hold`, `release` and `link`. */
+import type { LinkImpairmentChange, PartitionShape, SetExpr, SetItem, Topology } from '../ast.ts'
 import { type CoreCommand, NO_OPTIONS } from '../command.ts'
-import type { ModeWords } from '../context.ts'
-import type { Cursor } from '../cursor.ts'
+import type { ModeSyntax } from '../context.ts'
+import type { ArgumentCursor } from '../cursor.ts'
 import { reject } from '../errors.ts'
 import { listNodes } from '../sets.ts'
 import type { OptionSpec } from '../spec.ts'
 
 const TOPOLOGIES: readonly Topology[] = ['halves', 'bridge', 'ring']
 
-const BENDS: readonly OptionSpec[] = [
+const IMPAIRMENT_OPTIONS: readonly OptionSpec[] = [
   { name: 'delay', kind: 'duration', max: 60_000, help: 'every datagram takes this much longer' },
   { name: 'jitter', kind: 'duration', max: 60_000, help: 'so much more or less, at random' },
   { name: 'shape', kind: 'choice', choices: ['uniform', 'exp'], help: 'exp: each delay is drawn, exponential, with delay as its mean' },
@@ -28,7 +29,7 @@ export const networkCommands: readonly CoreCommand[] = [
     examples: ['partition n1 n2 | rest', 'partition leader c0 | rest c1', 'partition halves'],
     args: [{ name: 'GROUPS', kind: 'groups', choices: TOPOLOGIES }],
     options: NO_OPTIONS,
-    parse: (cursor) => ({ name: 'partition', shape: shape(cursor) }),
+    parse: (cursor) => ({ name: 'partition', shape: parsePartition(cursor) }),
   },
   {
     name: 'isolate',
@@ -48,7 +49,7 @@ export const networkCommands: readonly CoreCommand[] = [
     examples: ['cut n1 | n2 n3', 'cut leader -> rest'],
     args: [{ name: 'LINK', kind: 'groups' }],
     options: NO_OPTIONS,
-    parse: (cursor) => ({ name: 'cut', link: linkOf(cursor) }),
+    parse: (cursor) => ({ name: 'cut', link: parseLink(cursor) }),
   },
   {
     name: 'heal',
@@ -68,7 +69,7 @@ export const networkCommands: readonly CoreCommand[] = [
     examples: ['hold leader -> n3'],
     args: [{ name: 'LINK', kind: 'groups' }],
     options: NO_OPTIONS,
-    parse: (cursor) => ({ name: 'hold', link: linkOf(cursor) }),
+    parse: (cursor) => ({ name: 'hold', link: parseLink(cursor) }),
   },
   {
     name: 'release',
@@ -87,13 +88,13 @@ export const networkCommands: readonly CoreCommand[] = [
     help: 'makes links slow or lossy; link clear makes all of them normal again',
     examples: ['link n1 | rest delay=50ms jitter=10ms', 'link leader -> n2 loss=5%', 'link clear'],
     args: [{ name: 'LINK', kind: 'groups', choices: ['clear'] }],
-    options: BENDS,
-    parse: (cursor) => ({ name: 'link', change: cursor.takeWord('clear') ? { kind: 'clear' } : bendOf(cursor) }),
+    options: IMPAIRMENT_OPTIONS,
+    parse: (cursor) => ({ name: 'link', change: cursor.takeWord('clear') ? { kind: 'clear' } : parseImpairment(cursor) }),
   },
 ]
 
-function shape(cursor: Cursor): PartitionShape {
-  const topology = TOPOLOGIES.find((one) => cursor.takeWord(one))
+function parsePartition(cursor: ArgumentCursor): PartitionShape {
+  const topology = TOPOLOGIES.find((candidate) => cursor.takeWord(candidate))
   if (topology !== undefined) return { kind: 'named', topology }
   const groups = [cursor.group()]
   while (!cursor.atEnd) {
@@ -102,17 +103,17 @@ function shape(cursor: Cursor): PartitionShape {
     groups.push(cursor.group())
   }
   if (groups.length < 2) reject('a partition needs two groups or more', cursor.column, `partition ${groups[0]?.text ?? 'n1'} | rest`)
-  neverTwice(groups, cursor)
-  everyNode(groups, cursor)
+  rejectOverlap(groups, cursor)
+  rejectUncoveredNodes(groups, cursor)
   return { kind: 'groups', groups }
 }
 
-/** What can be seen in the text alone; choices and variables are checked when the command runs. */
-function neverTwice(groups: readonly SetExpr[], { context }: Cursor): void {
+/** Rejects a node that is named in two groups. Random choices and variables are checked when the command runs. */
+function rejectOverlap(groups: readonly SetExpr[], { context }: ArgumentCursor): void {
   const owner = new Map<string, number>()
   for (const [index, group] of groups.entries()) {
     for (const item of group.items) {
-      const name = nameOf(item, context.mode)
+      const name = staticNameOf(item, context.mode)
       if (name === null) continue
       const other = owner.get(name)
       if (other !== undefined && other !== index) reject(`${name} is in two groups`, group.column)
@@ -121,14 +122,14 @@ function neverTwice(groups: readonly SetExpr[], { context }: Cursor): void {
   }
 }
 
-/** Null for a choice, and for what only the running cluster knows. */
-function nameOf(item: SetItem, { led }: ModeWords): string | null {
+/** Returns null for a set item that can only be resolved against the running cluster. */
+function staticNameOf(item: SetItem, { leaderLabels: led }: ModeSyntax): string | null {
   if (item.kind === 'node' || item.kind === 'client') return item.id
   if (item.kind === 'lead') return led?.lead ?? null
   return item.kind === 'rest' ? item.kind : null
 }
 
-function everyNode(groups: readonly SetExpr[], cursor: Cursor): void {
+function rejectUncoveredNodes(groups: readonly SetExpr[], cursor: ArgumentCursor): void {
   const { nodes } = cursor.context
   const items = groups.flatMap((group) => group.items)
   if (nodes === undefined || items.some((item) => item.kind !== 'node' && item.kind !== 'client')) return
@@ -139,15 +140,15 @@ function everyNode(groups: readonly SetExpr[], cursor: Cursor): void {
   reject(`${listNodes(left)} ${left.length === 1 ? 'is' : 'are'} in no group`, cursor.column, text.length > 60 ? '| rest' : text)
 }
 
-function linkOf(cursor: Cursor): ReturnType<Cursor['link']> {
+function parseLink(cursor: ArgumentCursor): ReturnType<ArgumentCursor['link']> {
   const link = cursor.link()
-  neverTwice([link.from, link.to], cursor)
+  rejectOverlap([link.from, link.to], cursor)
   return link
 }
 
-function bendOf(cursor: Cursor): { kind: 'bend'; link: ReturnType<Cursor['link']>; bend: LinkBend } {
-  const link = linkOf(cursor)
-  const named = {
+function parseImpairment(cursor: ArgumentCursor): { kind: 'bend'; link: ReturnType<ArgumentCursor['link']>; bend: LinkImpairmentChange } {
+  const link = parseLink(cursor)
+  const optionByField = {
     delayMs: 'delay',
     jitterMs: 'jitter',
     loss: 'loss',
@@ -157,16 +158,16 @@ function bendOf(cursor: Cursor): { kind: 'bend'; link: ReturnType<Cursor['link']
     rate: 'rate',
   }
   const bend: Record<string, number | string> = {}
-  for (const [field, option] of Object.entries(named)) {
+  for (const [field, option] of Object.entries(optionByField)) {
     const value = cursor.number(option)
     if (value !== undefined) bend[field] = value
   }
   const shape = cursor.text('shape')
   if (shape !== undefined) bend.shape = shape
   if (Object.keys(bend).length === 0) {
-    const sign = link.oneWay ? '->' : '|'
-    const options = BENDS.map(({ name }) => `${name}=`).join(' ')
-    reject(`how? Say one or more of ${options}`, cursor.column, `link ${link.from.text} ${sign} ${link.to.text} delay=50ms`)
+    const operator = link.oneWay ? '->' : '|'
+    const options = IMPAIRMENT_OPTIONS.map(({ name }) => `${name}=`).join(' ')
+    reject(`how? Say one or more of ${options}`, cursor.column, `link ${link.from.text} ${operator} ${link.to.text} delay=50ms`)
   }
   return { kind: 'bend', link, bend }
 }

@@ -1,3 +1,4 @@
+/** Syntax and help of `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe`. */
 import { type CoreCommand, NO_OPTIONS } from '../command.ts'
 import type { ArgSpec } from '../spec.ts'
 

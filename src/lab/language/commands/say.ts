@@ -1,14 +1,15 @@
-import type { CommandBody, SayCommand } from '../ast.ts'
-import { type CoreCommand, type Inner, NO_OPTIONS } from '../command.ts'
+/** Syntax and help of `let`, `expect`, `always`, `mark` and `set`. */
+import type { AssertionCommand, CommandBody } from '../ast.ts'
+import { type CoreCommand, type NestedParser, NO_OPTIONS } from '../command.ts'
 import { modesOf } from '../context.ts'
-import type { Cursor } from '../cursor.ts'
+import type { ArgumentCursor } from '../cursor.ts'
 import { reject } from '../errors.ts'
 import { parseExpectation, parseFactAlone } from '../expect.ts'
-import { Expression } from '../expression.ts'
-import { exampleOf, isSetWord, parseBracketSet } from '../sets.ts'
+import { ExpressionLexer } from '../expression.ts'
+import { exampleNodeSet, isSetWord, parseBracketSet } from '../sets.ts'
 import { allSettings, readSetting } from '../settings.ts'
 
-export const sayCommands: readonly CoreCommand[] = [
+export const assertionCommands: readonly CoreCommand[] = [
   {
     name: 'let',
     group: 'say',
@@ -18,14 +19,14 @@ export const sayCommands: readonly CoreCommand[] = [
     args: [{ name: 'NAME = …', kind: 'binding' }],
     options: NO_OPTIONS,
     reads: 'raw',
-    parse: binding,
+    parse: parseLet,
   },
-  expectation('expect', 'waits until something is so, and fails if it does not come', [
+  expectationCommand('expect', 'waits until something is so, and fails if it does not come', [
     'expect healthy',
     'expect failed = 2 within 5s',
     'expect not unhealthy for 2s',
   ]),
-  expectation('always', 'fails the lab as soon as something is no longer so, until its end', [
+  expectationCommand('always', 'fails the lab as soon as something is no longer so, until its end', [
     'always not unhealthy',
     'always failed <= 2',
   ]),
@@ -48,11 +49,11 @@ export const sayCommands: readonly CoreCommand[] = [
     args: [{ name: 'NAME=VALUE', kind: 'setting' }],
     options: NO_OPTIONS,
     reads: 'free',
-    parse: set,
+    parse: parseSetCommand,
   },
 ]
 
-function expectation(name: 'expect' | 'always', help: string, examples: readonly string[]): CoreCommand {
+function expectationCommand(name: 'expect' | 'always', help: string, examples: readonly string[]): CoreCommand {
   return {
     name,
     group: 'say',
@@ -66,24 +67,30 @@ function expectation(name: 'expect' | 'always', help: string, examples: readonly
   }
 }
 
-function binding(cursor: Cursor, inner: Inner): CommandBody {
+function parseLet(cursor: ArgumentCursor, inner: NestedParser): CommandBody {
   const { source } = cursor.line
-  const expression = new Expression(source, inner.start, inner.end)
+  const expression = new ExpressionLexer(source, inner.start, inner.end)
   const name = expression.next()
   if (name.kind !== 'word' || !/^[A-Za-z][A-Za-z0-9_-]*$/.test(name.text)) {
-    reject('a name is missing here: letters, digits, - and _, without $', name.column, `let NAME = ${exampleOf(cursor.context.mode)}`)
+    reject('a name is missing here: letters, digits, - and _, without $', name.column, `let NAME = ${exampleNodeSet(cursor.context.mode)}`)
   }
   expression.need('=', `let ${name.text} = …`)
-  const value = bound(cursor, expression, inner)
+  const value = parseLetValue(cursor, expression, inner)
   expression.finish('the let')
   return { name: 'let', variable: name.text, value }
 }
 
-/** A word that is both a set and a fact (`leader`) is a set: the node itself, usable in both places. `last(n1)` is a fact. */
-function bound(cursor: Cursor, expression: Expression, inner: Inner): Extract<SayCommand, { name: 'let' }>['value'] {
+/**
+ * A word that is both a set and a fact (`leader`) is bound as a set, which works in both positions. A call such as `last(n1)` is a fact.
+ */
+function parseLetValue(
+  cursor: ArgumentCursor,
+  expression: ExpressionLexer,
+  inner: NestedParser,
+): Extract<AssertionCommand, { name: 'let' }>['value'] {
   const { source } = cursor.line
   const { text, kind, end } = expression.peek()
-  if (kind === 'end') reject('let takes a set of nodes or a fact', expression.column, `let NAME = ${exampleOf(cursor.context.mode)}`)
+  if (kind === 'end') reject('let takes a set of nodes or a fact', expression.column, `let NAME = ${exampleNodeSet(cursor.context.mode)}`)
   const called =
     /^\s*\(/.test(source.slice(end, inner.end)) && cursor.context.mode.subjects.some(({ name, args }) => name === text && args === 'node')
   const isSet = !called && isSetWord(text, cursor.context)
@@ -95,7 +102,7 @@ function bound(cursor: Cursor, expression: Expression, inner: Inner): Extract<Sa
   return { kind: 'set', set: { items, text: source.slice(start, inner.end).trim(), column: start + 1 } }
 }
 
-function set(cursor: Cursor): CommandBody {
+function parseSetCommand(cursor: ArgumentCursor): CommandBody {
   const { context } = cursor
   const settings = allSettings(context.mode, modesOf(context))
   if (cursor.settings.length === 0) {

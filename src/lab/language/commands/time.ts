@@ -1,13 +1,14 @@
+/** Syntax and help of `wait`, `at`, `after`, `every` and `await`. */
 import { parseCount, parseDuration } from '../../../machine/units.ts'
 import type { CommandBody } from '../ast.ts'
-import { type CoreCommand, type Inner, NO_OPTIONS } from '../command.ts'
-import type { Cursor } from '../cursor.ts'
+import { type CoreCommand, type NestedParser, NO_OPTIONS } from '../command.ts'
+import type { ArgumentCursor } from '../cursor.ts'
 import { reject } from '../errors.ts'
 import type { ArgSpec } from '../spec.ts'
 
 const TIME: ArgSpec = { name: 'T', kind: 'duration' }
 const COMMAND: ArgSpec = { name: 'CMD', kind: 'command' }
-const MOST_TIMES = 10_000
+const MAX_TIMES = 10_000
 
 export const timeCommands: readonly CoreCommand[] = [
   {
@@ -29,7 +30,7 @@ export const timeCommands: readonly CoreCommand[] = [
     args: [TIME, COMMAND],
     options: NO_OPTIONS,
     reads: 'wraps',
-    parse: (_, inner) => ({ name: 'at', ...timed(inner, 'at T CMD') }),
+    parse: (_, inner) => ({ name: 'at', ...parseTimedCommand(inner, 'at T CMD') }),
   },
   {
     name: 'after',
@@ -40,7 +41,7 @@ export const timeCommands: readonly CoreCommand[] = [
     args: [TIME, COMMAND],
     options: NO_OPTIONS,
     reads: 'wraps',
-    parse: (_, inner) => ({ name: 'after', ...timed(inner, 'after T CMD') }),
+    parse: (_, inner) => ({ name: 'after', ...parseTimedCommand(inner, 'after T CMD') }),
   },
   {
     name: 'every',
@@ -49,9 +50,9 @@ export const timeCommands: readonly CoreCommand[] = [
     help: 'runs the command again and again, until every stop or the end of the block',
     examples: ['every 2s kill follower times=5', 'every stop'],
     args: [{ ...TIME, choices: ['stop'] }, COMMAND],
-    options: [{ name: 'times', kind: 'count', min: 1, max: MOST_TIMES, help: 'so often, then no more' }],
+    options: [{ name: 'times', kind: 'count', min: 1, max: MAX_TIMES, help: 'so often, then no more' }],
     reads: 'wraps',
-    parse: every,
+    parse: parseEvery,
   },
   {
     name: 'await',
@@ -65,7 +66,7 @@ export const timeCommands: readonly CoreCommand[] = [
   },
 ]
 
-function timed(inner: Inner, usage: string): { ms: number; command: ReturnType<Inner['command']> } {
+function parseTimedCommand(inner: NestedParser, usage: string): { ms: number; command: ReturnType<NestedParser['command']> } {
   const [time, ...rest] = inner.tokens
   if (time === undefined) reject(`a duration is missing: ${usage}`, inner.end + 1)
   const ms = time.kind === 'word' ? parseDuration(time.text) : null
@@ -74,18 +75,18 @@ function timed(inner: Inner, usage: string): { ms: number; command: ReturnType<I
   return { ms, command: inner.command(rest, time.end + 1) }
 }
 
-function every(_: Cursor, inner: Inner): CommandBody {
+function parseEvery(_: ArgumentCursor, inner: NestedParser): CommandBody {
   const [first] = inner.tokens
   if (first?.kind === 'word' && first.text === 'stop' && inner.tokens.length === 1) return { name: 'every-stop' }
   const counts = inner.tokens.filter((token) => token.kind === 'option' && token.name === 'times')
   const tokens = inner.tokens.filter((token) => !counts.includes(token))
-  const { ms, command } = timed({ ...inner, tokens }, 'every T CMD [times=N]')
+  const { ms, command } = parseTimedCommand({ ...inner, tokens }, 'every T CMD [times=N]')
   if (ms < 1) reject('every needs a time over 0', inner.start + 1)
-  const [given, again] = counts
-  if (again !== undefined) reject('times= is given twice', again.start + 1)
+  const [given, duplicate] = counts
+  if (duplicate !== undefined) reject('times= is given twice', duplicate.start + 1)
   if (given?.kind !== 'option') return { name: 'every', ms, times: null, command }
   const times = parseCount(given.value)
-  if (times === null || times < 1 || times > MOST_TIMES)
-    reject(`times= is a number from 1 to ${MOST_TIMES}, not "${given.value}"`, given.valueStart + 1)
+  if (times === null || times < 1 || times > MAX_TIMES)
+    reject(`times= is a number from 1 to ${MAX_TIMES}, not "${given.value}"`, given.valueStart + 1)
   return { name: 'every', ms, times, command }
 }

@@ -1,29 +1,32 @@
-/** `hints`: who keeps what for whom, until it is back (§4.6). */
-import type { ClusterPort, ModeAnswer } from '../../mode.ts'
-import { seenOf } from '../cluster-view.ts'
-import { columns, grouped, plural } from '../text.ts'
-import { hintsOf } from '../view.ts'
+/** The `hints` command: shows which node holds how many hints for which replica (Dynamo §4.6). */
+import type { ClusterInspector, ViewCommandResult } from '../../mode.ts'
+import { liveStatusesOf } from '../cluster-view.ts'
+import { formatCount, formatTable, plural } from '../text.ts'
+import { totalHintsOf } from '../view.ts'
 
-export async function showHints(port: ClusterPort): Promise<ModeAnswer> {
+export async function showHints(port: ClusterInspector): Promise<ViewCommandResult> {
   const nodes = await port.refresh()
-  const seen = seenOf(nodes)
-  if (seen.length === 0) return { ok: false, code: null, why: 'no live node says what it keeps' }
-  const silent = nodes.filter(({ id }) => !seen.some((one) => one.id === id)).map(({ id }) => id)
-  const rows = seen.flatMap(({ id, status }) =>
+  const reports = liveStatusesOf(nodes)
+  if (reports.length === 0) return { ok: false, code: null, why: 'no live node says what it keeps' }
+  const unreachable = nodes.filter(({ id }) => !reports.some((report) => report.id === id)).map(({ id }) => id)
+  const rows = reports.flatMap(({ id, status }) =>
     Object.entries(status.hints)
       .filter(([, count]) => count > 0)
-      .map(([home, count]) => [
+      .map(([replica, count]) => [
         id,
-        home,
-        grouped(count),
-        status.down.includes(home) ? `${id} thinks ${home} is down` : `${home} answers ${id}: on their way`,
+        replica,
+        formatCount(count),
+        status.down.includes(replica) ? `${id} thinks ${replica} is down` : `${replica} answers ${id}: on their way`,
       ]),
   )
-  const total = seen.reduce((sum, { status }) => sum + hintsOf(status), 0)
-  const asleep = silent.length === 0 ? '' : `; ${silent.join(' ')} cannot be asked`
-  if (rows.length === 0) return { ok: true, lines: [`no hints wait${asleep}`] }
+  const total = reports.reduce((sum, { status }) => sum + totalHintsOf(status), 0)
+  const unreachableNote = unreachable.length === 0 ? '' : `; ${unreachable.join(' ')} cannot be asked`
+  if (rows.length === 0) return { ok: true, lines: [`no hints wait${unreachableNote}`] }
   return {
     ok: true,
-    lines: [...columns(['keeps', 'for', 'hints', ''], rows), `${plural(total, 'hint')} ${total === 1 ? 'waits' : 'wait'}${asleep}`],
+    lines: [
+      ...formatTable(['keeps', 'for', 'hints', ''], rows),
+      `${plural(total, 'hint')} ${total === 1 ? 'waits' : 'wait'}${unreachableNote}`,
+    ],
   }
 }

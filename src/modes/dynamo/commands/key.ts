@@ -1,61 +1,61 @@
-/** `ring K`: where a key lies, who keeps it, who stands in, and what each of them has of it now. */
+/** The `ring KEY` command: shows a key's position, its replicas and fallback nodes, and the versions that each of them holds. */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { ClusterPort, ModeAnswer, NodeView } from '../../mode.ts'
-import { positionOf, RING_SIZE, showPosition } from '../../position.ts'
-import { awayFrom, ringOf, ringSeenBy, type StandIn, seenOf, standInsOf } from '../cluster-view.ts'
-import type { Peek, VersionLine } from '../inspect.ts'
-import type { WholeRing } from '../ring/build.ts'
-import { columns, percent, shown, wrapped } from '../text.ts'
-import { peekAll, shortMap } from '../view.ts'
+import type { ClusterInspector, NodeView, ViewCommandResult } from '../../mode.ts'
+import { formatRingPosition, RING_SIZE, ringPositionOf } from '../../position.ts'
+import { type FallbackPair, fallbacksOf, liveStatusesOf, mergedRingOf, ringSeenBy, unavailableNodesOf } from '../cluster-view.ts'
+import type { KeyPeek, VersionLine } from '../inspect.ts'
+import type { PartitionedRing } from '../ring/build.ts'
+import { formatPercent, formatTable, sanitizeForDisplay, wrapText } from '../text.ts'
+import { peekAllNodes, shortDigest } from '../view.ts'
 
-/** Versions of one node that are listed. */
-const MOST_VERSIONS = 8
-const WIDEST_CLOCK = 26
+/** Maximum number of versions listed per node. */
+const MAX_VERSIONS = 8
+const MAX_CLOCK_WIDTH = 26
 
-export async function showKey(port: ClusterPort, key: string): Promise<ModeAnswer> {
+export async function showKeyPlacement(port: ClusterInspector, key: string): Promise<ViewCommandResult> {
   const nodes = await port.refresh()
-  const ring = ringOf(nodes, port.settings)
+  const ring = mergedRingOf(nodes, port.settings)
   if (ring === null) return { ok: false, code: null, why: 'no live node says what its ring is' }
   const partition = ring.partitionOf(key)
-  const standIns = standInsOf(ring, partition, awayFrom(nodes))
-  const copies = new Map((await peekAll(port, key)).map(({ id, answer }) => [id, answer]))
-  const position = positionOf(key)
-  const place = `lies at ${showPosition(position)}, ${percent(position / RING_SIZE)} around: partition ${ring.nameOf(partition)}`
-  const rows = [...rolesOf(ring, partition, standIns, copies)].flatMap(([id, role]) => rowsOf(id, role, copies.get(id), nodes))
+  const fallbacks = fallbacksOf(ring, partition, unavailableNodesOf(nodes))
+  const copies = new Map((await peekAllNodes(port, key)).map(({ id, answer }) => [id, answer]))
+  const position = ringPositionOf(key)
+  const place = `lies at ${formatRingPosition(position)}, ${formatPercent(position / RING_SIZE)} around: partition ${ring.nameOf(partition)}`
+  const rows = [...rolesOf(ring, partition, fallbacks, copies)].flatMap(([id, role]) => rowsOf(id, role, copies.get(id), nodes))
   return {
     ok: true,
     lines: [
-      ...wrapped(`${shown(key, 24)} ${place}`),
-      ...wrapped(placeWords(ring, partition, standIns)),
-      ...columns(['node', 'is', 'copy', 'event', 'clock', 'value'], rows),
-      ...otherViews(port, ring, nodes, key),
+      ...wrapText(`${sanitizeForDisplay(key, 24)} ${place}`),
+      ...wrapText(formatPreferenceList(ring, partition, fallbacks)),
+      ...formatTable(['node', 'is', 'copy', 'event', 'clock', 'value'], rows),
+      ...divergentViewLines(port, ring, nodes, key),
     ],
   }
 }
 
-function placeWords(ring: WholeRing, partition: number, standIns: readonly StandIn[]): string {
-  const homes = ring.homes(partition)
-  const others = ring.preference(partition).slice(homes.length)
+function formatPreferenceList(ring: PartitionedRing, partition: number, fallbacks: readonly FallbackPair[]): string {
+  const replicas = ring.replicasOf(partition)
+  const others = ring.preferenceListOf(partition).slice(replicas.length)
   const after = others.length === 0 ? '' : `; next in line ${others.join(' ')}`
-  const now = standIns.map(([standIn, home]) => `; ${standIn} stands in for ${home}`).join('')
-  return `homes ${homes.join(' ')}${after}${now}`
+  const fallbackNote = fallbacks.map(([fallback, replica]) => `; ${fallback} stands in for ${replica}`).join('')
+  return `homes ${replicas.join(' ')}${after}${fallbackNote}`
 }
 
-/** The homes, those that stand in, and whoever else has something of the key. */
+/** Returns role labels for the replicas, the fallback nodes, and any other node that holds the key. */
 function rolesOf(
-  ring: WholeRing,
+  ring: PartitionedRing,
   partition: number,
-  standIns: readonly StandIn[],
-  copies: ReadonlyMap<EndpointId, Peek>,
+  fallbacks: readonly FallbackPair[],
+  copies: ReadonlyMap<EndpointId, KeyPeek>,
 ): ReadonlyMap<EndpointId, string> {
-  const roles = new Map<EndpointId, string>(ring.homes(partition).map((home, i) => [home, `home ${i + 1}`]))
-  for (const [standIn, home] of standIns) roles.set(standIn, `for ${home}`)
+  const roles = new Map<EndpointId, string>(ring.replicasOf(partition).map((replica, i) => [replica, `home ${i + 1}`]))
+  for (const [fallback, replica] of fallbacks) roles.set(fallback, `for ${replica}`)
   for (const [id, { siblings, hinted }] of copies) if (!roles.has(id) && (siblings > 0 || hinted !== null)) roles.set(id, 'no home')
   return roles
 }
 
-/** A line for each version that the node has, as its own or as a hint. */
-function rowsOf(id: EndpointId, role: string, copy: Peek | undefined, nodes: readonly NodeView[]): string[][] {
+/** Returns one row for each version on the node, in its own copy or in a hint. */
+function rowsOf(id: EndpointId, role: string, copy: KeyPeek | undefined, nodes: readonly NodeView[]): string[][] {
   if (copy === undefined) {
     const state = nodes.find((node) => node.id === id)?.state ?? 'gone'
     return [[id, role, '', '', '', state === 'live' ? 'no answer' : state]]
@@ -63,29 +63,29 @@ function rowsOf(id: EndpointId, role: string, copy: Peek | undefined, nodes: rea
   const own = copy.versions.filter(({ from }) => from === 'own')
   const hinted = copy.versions.filter(({ from }) => from === 'hint')
   const digest = copy.digest?.slice(0, 4) ?? ''
-  const first = own.length === 0 ? [[id, role, digest, '', '', 'no copy']] : lines(own, [id, role, digest])
-  return [...first, ...lines(hinted, ['', 'its hint', ''])]
+  const first = own.length === 0 ? [[id, role, digest, '', '', 'no copy']] : versionRows(own, [id, role, digest])
+  return [...first, ...versionRows(hinted, ['', 'its hint', ''])]
 }
 
-function lines(versions: readonly VersionLine[], head: readonly [string, string, string]): string[][] {
-  const listed = versions.slice(-MOST_VERSIONS).map(({ dot, clock, value }, i): string[] => {
+function versionRows(versions: readonly VersionLine[], head: readonly [string, string, string]): string[][] {
+  const listed = versions.slice(-MAX_VERSIONS).map(({ dot, clock, value }, i): string[] => {
     const before = i === 0 ? head : ['', '', '']
-    return [...before, dot, shown(clock, WIDEST_CLOCK), value === null ? 'deleted' : shown(value, 60)]
+    return [...before, dot, sanitizeForDisplay(clock, MAX_CLOCK_WIDTH), value === null ? 'deleted' : sanitizeForDisplay(value, 60)]
   })
   const more = versions.length - listed.length
   return more === 0 ? listed : [...listed, ['', '', '', '', '', `and ${more} more, older`]]
 }
 
-/** Nodes whose own map puts the key elsewhere. */
-function otherViews(port: ClusterPort, ring: WholeRing, nodes: readonly NodeView[], key: string): string[] {
-  const homes = ring.homes(ring.partitionOf(key)).join(' ')
+/** Describes the nodes whose membership map places the key on other replicas. */
+function divergentViewLines(port: ClusterInspector, ring: PartitionedRing, nodes: readonly NodeView[], key: string): string[] {
+  const replicas = ring.replicasOf(ring.partitionOf(key)).join(' ')
   const views = new Map<string, EndpointId[]>()
-  for (const { id, status } of seenOf(nodes)) {
+  for (const { id, status } of liveStatusesOf(nodes)) {
     if (status.mapDigest === ring.digest) continue
     const own = ringSeenBy(status, port.settings)
-    const theirs = own.homes(own.partitionOf(key)).join(' ')
-    const view = `map ${shortMap(status.mapDigest)}: homes ${theirs === '' ? 'none' : theirs}`
-    if (theirs !== homes) views.set(view, [...(views.get(view) ?? []), id])
+    const theirs = own.replicasOf(own.partitionOf(key)).join(' ')
+    const view = `map ${shortDigest(status.mapDigest)}: homes ${theirs === '' ? 'none' : theirs}`
+    if (theirs !== replicas) views.set(view, [...(views.get(view) ?? []), id])
   }
-  return [...views].flatMap(([view, ids]) => wrapped(`${ids.join(' ')} ${ids.length === 1 ? 'goes' : 'go'} by ${view}`))
+  return [...views].flatMap(([view, ids]) => wrapText(`${ids.join(' ')} ${ids.length === 1 ? 'goes' : 'go'} by ${view}`))
 }

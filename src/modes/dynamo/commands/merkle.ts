@@ -1,97 +1,107 @@
-/** `merkle A B`: the trees of two nodes compared as they would do it themselves, and what that costs (§4.7). */
+/** The `merkle A B` command: compares two nodes' Merkle trees as anti-entropy would, and reports the cost (Dynamo §4.7). */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { ClusterPort, ModeAnswer } from '../../mode.ts'
-import { ringSeenBy, seenOf } from '../cluster-view.ts'
+import type { ClusterInspector, ViewCommandResult } from '../../mode.ts'
+import { liveStatusesOf, ringSeenBy } from '../cluster-view.ts'
 import { MerkleComparison } from '../merkle-compare.ts'
-import { askChildren, askRoots, type Root } from '../questions.ts'
-import { columns, grouped, plural, shown, wrapped } from '../text.ts'
+import { fetchMerkleChildren, fetchMerkleRoots, type PartitionRoot } from '../questions.ts'
+import { formatCount, formatTable, plural, sanitizeForDisplay, wrapText } from '../text.ts'
 
-/** Partitions whose trees are walked; of the others only the roots are compared. */
-const MOST_WALKED = 64
-/** Questions in one walk: a tree of 1,024 leaves takes a handful. */
-const MOST_QUESTIONS = 200
-const NAMED = 3
+/** Beyond this many differing partitions, only the roots are compared. */
+const MAX_WALKED_PARTITIONS = 64
+/** Bound on the round trips per tree. A tree of 1,024 leaves needs only a few. */
+const MAX_ROUND_TRIPS = 200
+const EXAMPLE_KEYS = 3
 
-interface Walk {
+interface TreeDiff {
   readonly hashes: number
   readonly keyHashes: number
   readonly keys: readonly string[]
 }
 
-export async function compareTrees(port: ClusterPort, a: readonly EndpointId[], b: readonly EndpointId[]): Promise<ModeAnswer> {
+export async function compareMerkleTrees(
+  port: ClusterInspector,
+  a: readonly EndpointId[],
+  b: readonly EndpointId[],
+): Promise<ViewCommandResult> {
   const [left, right] = [a[0], b[0]]
   if (left === undefined || right === undefined || a.length > 1 || b.length > 1) return refused('merkle compares two nodes: merkle n1 n2')
   if (left === right) return refused(`${left} and itself are equal`)
-  const status = seenOf(await port.refresh()).find(({ id }) => id === left)?.status
-  const [mine, theirs] = await Promise.all([askRoots(port, left), askRoots(port, right)])
-  if (status === undefined || mine === null) return silent(left)
-  if (theirs === null) return silent(right)
+  const status = liveStatusesOf(await port.refresh()).find(({ id }) => id === left)?.status
+  const [mine, theirs] = await Promise.all([fetchMerkleRoots(port, left), fetchMerkleRoots(port, right)])
+  if (status === undefined || mine === null) return timedOut(left)
+  if (theirs === null) return timedOut(right)
   if (mine.mapDigest !== theirs.mapDigest) return refused(`${left} and ${right} go by different maps: wait until they agree`)
   const ring = ringSeenBy(status, port.settings)
-  const shared = mine.roots.flatMap((root): [Root, Root][] => {
+  const shared = mine.roots.flatMap((root): [PartitionRoot, PartitionRoot][] => {
     const other = theirs.roots.find(({ partition }) => partition === root.partition)
-    const homes = ring.homes(root.partition)
-    return other !== undefined && homes.includes(left) && homes.includes(right) ? [[root, other]] : []
+    const replicas = ring.replicasOf(root.partition)
+    return other !== undefined && replicas.includes(left) && replicas.includes(right) ? [[root, other]] : []
   })
   const differing = shared.filter(([x, y]) => x.root !== y.root)
   const rows: string[][] = []
   let [hashes, keyHashes] = [shared.length, 0]
-  for (const [x, y] of differing.slice(0, MOST_WALKED)) {
+  for (const [x, y] of differing.slice(0, MAX_WALKED_PARTITIONS)) {
     const walk = await walkTrees(port, left, right, x, y)
-    if (walk === null) return silent(`${left} or ${right}`)
+    if (walk === null) return timedOut(`${left} or ${right}`)
     hashes += walk.hashes - 1
     keyHashes += walk.keyHashes
-    const named = walk.keys
-      .slice(0, NAMED)
-      .map((key) => shown(key, 12))
+    const examples = walk.keys
+      .slice(0, EXAMPLE_KEYS)
+      .map((key) => sanitizeForDisplay(key, 12))
       .join(' ')
-    rows.push([ring.nameOf(x.partition), grouped(x.keys), grouped(y.keys), grouped(walk.keys.length), named])
+    rows.push([ring.nameOf(x.partition), formatCount(x.keys), formatCount(y.keys), formatCount(walk.keys.length), examples])
   }
-  return { ok: true, lines: report(left, right, shared, rows, { hashes, keyHashes, unwalked: differing.length - rows.length }) }
+  return { ok: true, lines: formatReport(left, right, shared, rows, { hashes, keyHashes, unwalked: differing.length - rows.length }) }
 }
 
-function refused(why: string): ModeAnswer {
+function refused(why: string): ViewCommandResult {
   return { ok: false, code: null, why }
 }
 
-function silent(who: string): ModeAnswer {
+function timedOut(who: string): ViewCommandResult {
   return { ok: false, code: 'timeout', why: `${who} does not answer` }
 }
 
-function report(
+function formatReport(
   left: EndpointId,
   right: EndpointId,
-  shared: readonly (readonly [Root, Root])[],
+  shared: readonly (readonly [PartitionRoot, PartitionRoot])[],
   rows: readonly string[][],
   cost: { readonly hashes: number; readonly keyHashes: number; readonly unwalked: number },
 ): string[] {
   const keys = shared.reduce((sum, [root]) => sum + root.keys, 0)
   const equal = shared.length - rows.length - cost.unwalked
-  const table = rows.length === 0 ? [] : columns(['partition', `keys ${left}`, `keys ${right}`, 'differ', 'such as'], rows)
+  const table = rows.length === 0 ? [] : formatTable(['partition', `keys ${left}`, `keys ${right}`, 'differ', 'such as'], rows)
   const more = cost.unwalked === 0 ? [] : [`${plural(cost.unwalked, 'more partition')} differ${cost.unwalked === 1 ? 's' : ''}`]
   const below = cost.keyHashes === 0 ? '' : ` and ${plural(cost.keyHashes, 'key hash', 'key hashes')}`
   return [
-    ...wrapped(
+    ...wrapText(
       `${left} and ${right} share ${plural(shared.length, 'partition')}: ${equal} equal, ${rows.length + cost.unwalked} different`,
     ),
     ...table,
     ...more,
-    ...wrapped(`${plural(cost.hashes, 'tree hash', 'tree hashes')}${below} compared, for ${plural(keys, 'key')}`),
+    ...wrapText(`${plural(cost.hashes, 'tree hash', 'tree hashes')}${below} compared, for ${plural(keys, 'key')}`),
   ]
 }
 
-/** Null when one of them does not answer, or not as a tree of ours would. */
-async function walkTrees(port: ClusterPort, left: EndpointId, right: EndpointId, x: Root, y: Root): Promise<Walk | null> {
+/** Returns null if either node does not reply, or replies with a tree of a different shape. */
+async function walkTrees(
+  port: ClusterInspector,
+  left: EndpointId,
+  right: EndpointId,
+  x: PartitionRoot,
+  y: PartitionRoot,
+): Promise<TreeDiff | null> {
   const walk = new MerkleComparison(x.root, y.root)
-  const ask = (paths: readonly string[]) => Promise.all([left, right].map((node) => askChildren(port, node, x.partition, paths)))
-  for (let questions = 0; questions < MOST_QUESTIONS; questions++) {
+  const ask = (paths: readonly string[]) => Promise.all([left, right].map((node) => fetchMerkleChildren(port, node, x.partition, paths)))
+  for (let roundTrips = 0; roundTrips < MAX_ROUND_TRIPS; roundTrips++) {
     const next = walk.next()
-    if ('differing' in next) return leavesOf(ask, next.differing, walk.hashes)
+    if ('differing' in next) return diffLeaves(ask, next.differing, walk.hashes)
     const [mine, theirs] = await ask(next.ask)
     if (
       !mine ||
       !theirs ||
-      !walk.take(
+      !walk.addAnswers(
         mine.map(({ hashes }) => hashes),
         theirs.map(({ hashes }) => hashes),
       )
@@ -101,9 +111,9 @@ async function walkTrees(port: ClusterPort, left: EndpointId, right: EndpointId,
   return null
 }
 
-type Ask = (paths: readonly string[]) => Promise<readonly Awaited<ReturnType<typeof askChildren>>[]>
+type ChildrenQuery = (paths: readonly string[]) => Promise<readonly Awaited<ReturnType<typeof fetchMerkleChildren>>[]>
 
-async function leavesOf(ask: Ask, leaves: readonly string[], hashes: number): Promise<Walk | null> {
+async function diffLeaves(ask: ChildrenQuery, leaves: readonly string[], hashes: number): Promise<TreeDiff | null> {
   const keys = new Set<string>()
   let keyHashes = 0
   for (let at = 0; at < leaves.length; ) {

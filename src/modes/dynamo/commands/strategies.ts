@@ -1,105 +1,107 @@
-/** `strategies`: the three ways to cut a ring (§6.2), as the paper measured them and as they would be here. */
+/**
+ * The `strategies` command: compares the three partitioning strategies of Dynamo §6.2, against the paper's Figure 8 and on the running
+ * cluster.
+ */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { ClusterPort, ModeAnswer } from '../../mode.ts'
-import { seenOf } from '../cluster-view.ts'
-import { nextTime } from '../map-history.ts'
-import { buildRing, type WholeRing } from '../ring/build.ts'
+import type { ClusterInspector, ViewCommandResult } from '../../mode.ts'
+import { liveStatusesOf } from '../cluster-view.ts'
+import { nextLamportTime } from '../map-history.ts'
+import { buildRing, type PartitionedRing } from '../ring/build.ts'
 import { balanceOf } from '../ring/efficiency.ts'
-import { efficiencies, FIGURE_8, FIGURE_NODES } from '../ring/figure8.ts'
-import { membersOf } from '../ring/history.ts'
-import type { Change } from '../ring/ring.ts'
-import { readOptions } from '../settings.ts'
-import { historyOf } from '../status.ts'
-import { columns, grouped, percent, plural, wrapped } from '../text.ts'
+import { FIGURE_8, FIGURE_NODES, sampleEfficiencies } from '../ring/figure8.ts'
+import { ringMembersOf } from '../ring/history.ts'
+import type { RingChange } from '../ring/ring.ts'
+import { parseDynamoOptions } from '../settings.ts'
+import { mergedHistoryOf } from '../status.ts'
+import { formatCount, formatPercent, formatTable, plural, wrapText } from '../text.ts'
 
 const STRATEGIES = [1, 2, 3] as const
-/** How far from the paper's figure is still the same: it was read off by eye. */
-const NEAR = 0.03
-/** Keys whose homes are compared before and after a join. */
-const SAMPLE = 2_000
+/** Tolerance for matching the paper's values, which were estimated from a plot. */
+const TOLERANCE = 0.03
+/** Number of keys whose replicas are compared before and after a join. */
+const SAMPLE_KEYS = 2_000
 
-export async function showStrategies(port: ClusterPort): Promise<ModeAnswer> {
-  const statuses = seenOf(await port.refresh()).map(({ status }) => status)
+export async function showStrategies(port: ClusterInspector): Promise<ViewCommandResult> {
+  const statuses = liveStatusesOf(await port.refresh()).map(({ status }) => status)
   if (statuses.length === 0) return { ok: false, code: null, why: 'no live node says what its ring is' }
-  return { ok: true, lines: [...(await figure(port)), ...here(port, historyOf(statuses))] }
+  return { ok: true, lines: [...(await figure8Lines(port)), ...currentClusterLines(port, mergedHistoryOf(statuses))] }
 }
 
-async function figure(port: ClusterPort): Promise<string[]> {
+async function figure8Lines(port: ClusterInspector): Promise<string[]> {
   const rows: string[][] = []
-  let far = 0
+  let outliers = 0
   for (const [tokens, paper] of FIGURE_8) {
-    const row = [grouped(tokens)]
+    const row = [formatCount(tokens)]
     for (const strategy of STRATEGIES) {
-      const found = measured(strategy, tokens)
-      const said = paper[strategy - 1] ?? 0
-      if (Math.abs(found - said) > NEAR) far++
-      row.push(found.toFixed(2), said.toFixed(2))
-      // Thousands of tokens take their time: between two points others get their turn.
+      const found = meanEfficiency(strategy, tokens)
+      const published = paper[strategy - 1] ?? 0
+      if (Math.abs(found - published) > TOLERANCE) outliers++
+      row.push(found.toFixed(2), published.toFixed(2))
+      // Rings with thousands of tokens are slow to build, so yield to the event loop between data points.
       await port.refresh()
     }
     rows.push(row)
   }
   const points = FIGURE_8.length * STRATEGIES.length
   return [
-    ...wrapped(`efficiency (mean load over the greatest) of ${FIGURE_NODES} nodes, N = 3, by the tokens that everybody has to know`),
-    ...columns(['tokens', 'strategy 1', 'paper', 'strategy 2', 'paper', 'strategy 3', 'paper'], rows),
-    far === 0
-      ? `all ${points} within ${NEAR} of the paper's figure`
-      : `${far} of ${points} are further than ${NEAR} from the paper's figure`,
+    ...wrapText(`efficiency (mean load over the greatest) of ${FIGURE_NODES} nodes, N = 3, by the tokens that everybody has to know`),
+    ...formatTable(['tokens', 'strategy 1', 'paper', 'strategy 2', 'paper', 'strategy 3', 'paper'], rows),
+    outliers === 0
+      ? `all ${points} within ${TOLERANCE} of the paper's figure`
+      : `${outliers} of ${points} are further than ${TOLERANCE} from the paper's figure`,
   ]
 }
 
-/** The mean of some rings. */
-function measured(strategy: 1 | 2 | 3, tokens: number): number {
-  const found = efficiencies(strategy, tokens)
+function meanEfficiency(strategy: 1 | 2 | 3, tokens: number): number {
+  const found = sampleEfficiencies(strategy, tokens)
   return found.reduce((sum, efficiency) => sum + efficiency, 0) / found.length
 }
 
-/** The members there are, cut in each of the three ways, and what another one would change. */
-function here(port: ClusterPort, history: readonly Change[]): string[] {
-  const options = readOptions(port.settings)
-  const members = membersOf(history)
+/** Applies each strategy to the current members, and shows what one more node would change. */
+function currentClusterLines(port: ClusterInspector, history: readonly RingChange[]): string[] {
+  const options = parseDynamoOptions(port.settings)
+  const members = ringMembersOf(history)
   const newcomer = `n${1 + Math.max(0, ...history.map(({ node }) => Number(node.slice(1))))}`
-  const joined: Change = { kind: 'join', node: newcomer, at: nextTime(history), by: newcomer }
+  const joined: RingChange = { kind: 'join', node: newcomer, at: nextLamportTime(history), by: newcomer }
   const rows = STRATEGIES.map((strategy) => {
     const [before, after] = [history, [...history, joined]].map((each) => buildRing(each, { ...options, strategy }, { distinct: true }))
     if (before === undefined || after === undefined) return []
-    const { efficiency, metadata } = balanceOf(before)
+    const { efficiency, tokenCount: metadata } = balanceOf(before)
     return [
       String(strategy),
-      grouped(before.partitions),
-      grouped(metadata),
+      formatCount(before.partitions),
+      formatCount(metadata),
       efficiency.toFixed(2),
-      percent(movedCopies(before, after)),
-      grouped(newParts(before, after)),
+      formatPercent(movedFraction(before, after)),
+      formatCount(countNewPartitions(before, after)),
     ]
   })
   const now = `strategy ${options.strategy}, T = ${options.tokens}, Q = ${options.partitions}`
   return [
-    ...wrapped(`here: ${plural(members.length, 'node')}, N = ${options.n} (${now}), and if ${newcomer} joined:`),
-    ...columns(['strategy', 'parts', 'tokens', 'efficiency', 'copies moved', 'parts cut anew'], rows),
-    `a newcomer's even share would be ${percent(1 / (members.length + 1))} of all copies`,
+    ...wrapText(`here: ${plural(members.length, 'node')}, N = ${options.n} (${now}), and if ${newcomer} joined:`),
+    ...formatTable(['strategy', 'parts', 'tokens', 'efficiency', 'copies moved', 'parts cut anew'], rows),
+    `a newcomer's even share would be ${formatPercent(1 / (members.length + 1))} of all copies`,
   ]
 }
 
-/** Which part of all copies comes to a node that did not keep it. */
-export function movedCopies(before: WholeRing, after: WholeRing): number {
+/** Returns the fraction of all copies that move to a different node. */
+export function movedFraction(before: PartitionedRing, after: PartitionedRing): number {
   let [moved, all] = [0, 0]
-  for (let i = 1; i <= SAMPLE; i++) {
-    const was = homesOf(before, `k${i}`)
-    const is = homesOf(after, `k${i}`)
-    moved += is.filter((home) => !was.includes(home)).length
-    all += is.length
+  for (let i = 1; i <= SAMPLE_KEYS; i++) {
+    const oldReplicas = replicasOfKey(before, `k${i}`)
+    const newReplicas = replicasOfKey(after, `k${i}`)
+    moved += newReplicas.filter((replica) => !oldReplicas.includes(replica)).length
+    all += newReplicas.length
   }
   return moved / Math.max(1, all)
 }
 
-function homesOf(ring: WholeRing, key: string): readonly EndpointId[] {
-  return ring.homes(ring.partitionOf(key))
+function replicasOfKey(ring: PartitionedRing, key: string): readonly EndpointId[] {
+  return ring.replicasOf(ring.partitionOf(key))
 }
 
-/** Parts of the later ring that the earlier one had not: their keys have to be searched for, their trees built again. */
-export function newParts(before: WholeRing, after: WholeRing): number {
-  const known = new Set(Array.from({ length: before.partitions }, (_, i) => before.nameOf(i)))
-  return Array.from({ length: after.partitions }, (_, i) => after.nameOf(i)).filter((name) => !known.has(name)).length
+/** Counts the partitions that exist only in the later ring. Each needs a key scan and a rebuilt Merkle tree. */
+export function countNewPartitions(before: PartitionedRing, after: PartitionedRing): number {
+  const oldNames = new Set(Array.from({ length: before.partitions }, (_, i) => before.nameOf(i)))
+  return Array.from({ length: after.partitions }, (_, i) => after.nameOf(i)).filter((name) => !oldNames.has(name)).length
 }

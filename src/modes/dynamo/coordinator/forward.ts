@@ -1,90 +1,90 @@
 /**
- * A request goes on to a node that may coordinate it. Two answers come back: that it was taken, within `forward-timeout`, and later
- * what became of it. So a coordinator that is gone costs little, and one that is slow is not taken for gone.
+ * Forwards a request to a node that can coordinate it. That node first acknowledges it within `forward-timeout`, and reports the outcome
+ * later. A dead coordinator is thus detected quickly, while a slow one is not mistaken for dead.
  */
 
 import type { EndpointId } from '../../../machine/contract.ts'
 import { isNode } from '../../../machine/ids.ts'
 import { reached } from '../../../machine/situations.ts'
 import { readFields, readList, readText } from '../../shape.ts'
-import type { ClientAnswer } from '../client-protocol.ts'
-import type { Body, House } from '../house.ts'
+import type { DynamoReply } from '../client-protocol.ts'
+import type { MessageBody, NodeContext } from '../house.ts'
 import { situations } from '../situations.ts'
-import { pursue } from './pursue.ts'
+import { callWithRetry } from './pursue.ts'
 
-/** `declined`: not taken, so nothing happened. `silent`: nobody knows whether it was. */
-export type Outcome = ClientAnswer | 'declined' | 'silent'
+/** `declined` means that the request had no effect. After `silent` (a timeout) its effect is unknown. */
+export type ForwardOutcome = DynamoReply | 'declined' | 'silent'
 
-/** A request went through so many nodes at most, the one it was sent to included. */
-export const MOST_HOPS = 3
-/** How long an outcome is waited for while its coordinator is alive, in detector timeouts. */
-const MOST_WAITS = 12
+/** Maximum number of nodes that a request visits, including the first. */
+export const MAX_HOPS = 3
+/** Maximum wait for the outcome from a live coordinator, in failure detector timeouts. */
+const MAX_WAITS = 12
 
-type Begin = (from: EndpointId, request: Body, path: readonly EndpointId[], done: (answer: ClientAnswer) => void) => boolean
+type AcceptForwarded = (from: EndpointId, request: MessageBody, path: readonly EndpointId[], done: (reply: DynamoReply) => void) => boolean
 
-export class Forwarding {
-  readonly #house: House
-  readonly #waiting = new Map<string, { readonly to: EndpointId; done(outcome: Outcome): void }>()
+export class RequestForwarder {
+  readonly #ctx: NodeContext
+  readonly #pending = new Map<string, { readonly to: EndpointId; done(outcome: ForwardOutcome): void }>()
   #forwarded = 0
 
-  /** `begin`: takes a request that came from another node, or answers false. */
-  constructor(house: House, begin: Begin) {
-    this.#house = house
-    house.serve('forward', (from, body, answer) => {
-      const path = readList(body.path, readNode, MOST_HOPS)
+  /** `accept` starts a request forwarded by another node, or returns false to decline it. */
+  constructor(ctx: NodeContext, accept: AcceptForwarded) {
+    this.#ctx = ctx
+    ctx.serve('forward', (from, body, reply) => {
+      const path = readList(body.path, parseNodeId, MAX_HOPS)
       const [request, token] = [readFields(body.request), readText(body.token)]
       if (!isNode(from) || path === undefined || request === undefined || token === undefined || typeof request.type !== 'string') {
-        house.drop('malformed')
+        ctx.drop('malformed')
         return
       }
-      const taken = begin(from, request as Body, path, (outcome) => this.#report(from, token, outcome))
-      answer({ type: taken ? 'taken' : 'declined' })
+      const taken = accept(from, request as MessageBody, path, (outcome) => this.#reportOutcome(from, token, outcome))
+      reply({ type: taken ? 'taken' : 'declined' })
     })
-    house.serve('outcome', (from, body, answer) => {
-      answer({ type: 'heard' })
+    ctx.serve('outcome', (from, body, reply) => {
+      reply({ type: 'heard' })
       const [token, outcome] = [readText(body.token), readFields(body.outcome)]
-      const waiting = token === undefined ? undefined : this.#waiting.get(token)
-      if (waiting?.to === from && typeof outcome?.type === 'string') waiting.done(outcome as ClientAnswer)
+      const entry = token === undefined ? undefined : this.#pending.get(token)
+      if (entry?.to === from && typeof outcome?.type === 'string') entry.done(outcome as DynamoReply)
     })
   }
 
-  /** Until it is confirmed: were it lost, the request would count as silent after a while, and be made again elsewhere. */
-  #report(to: EndpointId, token: string, outcome: ClientAnswer): void {
-    pursue(this.#house, to, { type: 'outcome', token, outcome }, () => {})
+  /** Resends the outcome until it is acknowledged. If it were lost, the forwarding node would time out and retry elsewhere. */
+  #reportOutcome(to: EndpointId, token: string, outcome: DynamoReply): void {
+    callWithRetry(this.#ctx, to, { type: 'outcome', token, outcome }, () => {})
   }
 
-  /** `path`: who had it before, this node last. */
-  send(to: EndpointId, request: Body, path: readonly EndpointId[], done: (outcome: Outcome) => void): void {
-    const house = this.#house
-    const token = `${house.id}.${house.life}.${++this.#forwarded}`
-    const finish = (outcome: Outcome): void => {
-      if (this.#waiting.delete(token)) done(outcome)
+  /** `path` lists the nodes that the request has visited, ending with this one. */
+  send(to: EndpointId, request: MessageBody, path: readonly EndpointId[], done: (outcome: ForwardOutcome) => void): void {
+    const ctx = this.#ctx
+    const token = `${ctx.id}.${ctx.incarnation}.${++this.#forwarded}`
+    const finish = (outcome: ForwardOutcome): void => {
+      if (this.#pending.delete(token)) done(outcome)
     }
-    this.#waiting.set(token, { to, done: finish })
+    this.#pending.set(token, { to, done: finish })
     reached(situations.requestForwarded)
-    house.count('forwards')
-    house.ask(to, { type: 'forward', token, path, request }, house.options.forwardUs, (answer) => {
-      if (answer?.type === 'taken') this.#await(to, token, MOST_WAITS)
-      else finish(answer === null ? 'silent' : 'declined')
+    ctx.count('forwards')
+    ctx.call(to, { type: 'forward', token, path, request }, ctx.options.forwardUs, (reply) => {
+      if (reply?.type === 'taken') this.#awaitOutcome(to, token, MAX_WAITS)
+      else finish(reply === null ? 'silent' : 'declined')
     })
   }
 
-  /** The coordinator is asked now and then whether it lives; whoever dies takes the outcome along. */
-  #await(to: EndpointId, token: string, left: number): void {
-    const house = this.#house
-    house.after(house.options.detectorUs, () => {
-      const waiting = this.#waiting.get(token)
-      if (waiting === undefined) return
-      if (left === 0 || !house.detector.isUp(to)) {
-        waiting.done('silent')
+  /** Waits for the outcome and pings the coordinator meanwhile, because the outcome is lost if it crashes. */
+  #awaitOutcome(to: EndpointId, token: string, waitsLeft: number): void {
+    const ctx = this.#ctx
+    ctx.after(ctx.options.detectorUs, () => {
+      const entry = this.#pending.get(token)
+      if (entry === undefined) return
+      if (waitsLeft === 0 || !ctx.detector.isUp(to)) {
+        entry.done('silent')
         return
       }
-      house.ask(to, { type: 'ping' }, house.options.detectorUs, () => {})
-      this.#await(to, token, left - 1)
+      ctx.call(to, { type: 'ping' }, ctx.options.detectorUs, () => {})
+      this.#awaitOutcome(to, token, waitsLeft - 1)
     })
   }
 }
 
-function readNode(raw: unknown): EndpointId | undefined {
+function parseNodeId(raw: unknown): EndpointId | undefined {
   return typeof raw === 'string' && raw.length < 12 && isNode(raw) ? raw : undefined
 }

@@ -1,149 +1,154 @@
 /**
- * A read, coordinated here (§4.5): N are asked, R are waited for, all versions that none of the others replaced are the answer, and
- * what the read found stale is mended (§5).
+ * Coordinates a read (Dynamo §4.5): queries N nodes, waits for R replies, returns all causally unrelated versions, and repairs stale
+ * replicas (§5).
  */
 
 import type { EndpointId } from '../../../machine/contract.ts'
 import { reached } from '../../../machine/situations.ts'
-import { readCount, readEndpoint, readFlag, readList, readNull } from '../../shape.ts'
-import type { ClientAnswer } from '../client-protocol.ts'
-import type { House } from '../house.ts'
-import { FormerHomes, mapToTell, type OtherMap, readOtherMap } from '../other-map.ts'
-import { MOST_SOURCES, type Read, type Reading, readHere } from '../replica.ts'
-import { readCopy } from '../shape.ts'
-import { distinct } from '../siblings.ts'
+import { readCount, readEndpoint, readFlag, readList, readNullable } from '../../shape.ts'
+import type { DynamoReply } from '../client-protocol.ts'
+import type { NodeContext } from '../house.ts'
+import { confirmedMapDigest, FormerReplicas, type MapMismatch, parseMapMismatch } from '../other-map.ts'
+import { MAX_SUBSTITUTES, type ReplicaReadRequest, type ReplicaReadResult, readLocally } from '../replica.ts'
+import { parseCopy } from '../shape.ts'
+import { distinctWrites } from '../siblings.ts'
 import { situations } from '../situations.ts'
-import type { Copy } from '../versions.ts'
-import type { Plan, Target } from './plan.ts'
-import { MOST_SUBSTITUTES, pursue } from './pursue.ts'
-import { RepairRun, type Responder } from './repair.ts'
-import { tallyOf } from './tally.ts'
-import type { Request } from './terms.ts'
+import type { KeyCopy } from '../versions.ts'
+import type { QuorumTarget, TargetPlan } from './plan.ts'
+import { callWithRetry, MAX_FALLBACKS } from './pursue.ts'
+import { ReadRepair, type ReadResponder } from './repair.ts'
+import { quorumTallyOf } from './tally.ts'
+import type { ValidRequest } from './terms.ts'
 
-export type Get = Extract<Request, { type: 'get' }>
+export type GetRequest = Extract<ValidRequest, { type: 'get' }>
 
-export function coordinateGet(house: House, request: Get, plan: Plan, done: (answer: ClientAnswer) => void): void {
-  new GetRun(house, request, plan, done).begin()
+export function coordinateGet(ctx: NodeContext, request: GetRequest, plan: TargetPlan, done: (response: DynamoReply) => void): void {
+  new GetCoordinator(ctx, request, plan, done).begin()
 }
 
-class GetRun {
-  readonly #house: House
-  readonly #request: Get
-  readonly #plan: Plan
-  readonly #done: (answer: ClientAnswer) => void
-  /** The homes alone where only they count. */
-  readonly #targets: readonly Target[]
-  readonly #responders: Responder[] = []
-  /** Those whose answer counts towards R: homes that have arrived, or somebody who kept the partition before them. */
-  #counting: readonly Target[] = []
-  /** Those of them that answered themselves, as homes. */
-  readonly #asHomes = new Set<Target>()
-  readonly #former: FormerHomes
-  /** Those whose answer may lack something: a sloppy read takes them where too few others answer. */
-  readonly #lastResort: Target[] = []
+class GetCoordinator {
+  readonly #ctx: NodeContext
+  readonly #request: GetRequest
+  readonly #plan: TargetPlan
+  readonly #done: (response: DynamoReply) => void
+  /** The nodes to query. A strict quorum leaves out fallback nodes. */
+  readonly #targets: readonly QuorumTarget[]
+  readonly #responders: ReadResponder[] = []
+  /** The targets that count towards R. A replica with an incomplete partition counts if a former replica answered for it. */
+  #counting: readonly QuorumTarget[] = []
+  /** The counted targets that are replicas and replied themselves. */
+  readonly #directReplicas = new Set<QuorumTarget>()
+  readonly #formerReplicas: FormerReplicas
+  /** Targets with possibly incomplete data. A sloppy read counts them only if too few others reply. */
+  readonly #lastResort: QuorumTarget[] = []
   readonly #asked = new Set<EndpointId>()
-  readonly #spare: EndpointId[]
-  #merged: Copy
-  #open = 0
-  #told = false
-  #repair: RepairRun | null = null
+  readonly #spares: EndpointId[]
+  #merged: KeyCopy
+  #outstanding = 0
+  #hasReplied = false
+  #repair: ReadRepair | null = null
 
-  constructor(house: House, request: Get, plan: Plan, done: (answer: ClientAnswer) => void) {
-    this.#house = house
+  constructor(ctx: NodeContext, request: GetRequest, plan: TargetPlan, done: (response: DynamoReply) => void) {
+    this.#ctx = ctx
     this.#request = request
     this.#plan = plan
     this.#done = done
-    this.#former = new FormerHomes(house, plan.homes)
-    this.#merged = house.versioning.empty
-    this.#targets = request.terms.strict ? plan.targets.filter(({ home }) => home === null) : plan.targets
-    this.#spare = request.terms.strict ? [] : [...plan.spare]
+    this.#formerReplicas = new FormerReplicas(ctx, plan.replicas)
+    this.#merged = ctx.versioning.empty
+    this.#targets = request.terms.strict ? plan.targets.filter(({ hintFor: home }) => home === null) : plan.targets
+    this.#spares = request.terms.strict ? [] : [...plan.spares]
   }
 
   begin(): void {
-    this.#open = this.#targets.length
+    this.#outstanding = this.#targets.length
     for (const { node } of this.#targets) this.#asked.add(node)
-    for (const target of this.#targets) this.#ask(target, target, 0)
+    for (const target of this.#targets) this.#query(target, target, 0)
   }
 
-  /** `slot`: for which of the N it is asked. `sources`: who else may have what that lacks. */
-  #ask(target: Target, slot: Target, substitutes: number, sources: readonly EndpointId[] = []): void {
-    if (target.node === this.#house.id) {
-      this.#heard(target, slot, readHere(this.#house, this.#request.key), sources)
+  /** Queries `target` on behalf of `slot`, one of the N. `sources` are other nodes that may have the data that the slot lacks. */
+  #query(target: QuorumTarget, slot: QuorumTarget, substitutes: number, sources: readonly EndpointId[] = []): void {
+    if (target.node === this.#ctx.id) {
+      this.#onReading(target, slot, readLocally(this.#ctx, this.#request.key), sources)
       return
     }
-    const asHome = target.home === null && target.node === slot.node
-    const question: Read = { type: 'read', key: this.#request.key, asHome, map: mapToTell(this.#house) }
-    pursue(this.#house, target.node, { ...question }, (answer) => {
-      const reply = answer === null ? null : readReply(answer)
+    const asReplica = target.hintFor === null && target.node === slot.node
+    const message: ReplicaReadRequest = { type: 'read', key: this.#request.key, asHome: asReplica, map: confirmedMapDigest(this.#ctx) }
+    callWithRetry(this.#ctx, target.node, { ...message }, (response) => {
+      const reply = response === null ? null : parseReadReply(response)
       if (reply === null) {
         this.#substitute(target, substitutes)
         return
       }
-      this.#former.heard(target.node, reply.other)
-      // Whom it names by an older map may have missed all writes since.
-      const isBehind = reply.other !== null && reply.other.changes < this.#house.membership.history.length
-      this.#heard(target, slot, isBehind ? { ...reply, arriving: null } : reply, sources)
+      this.#formerReplicas.recordReply(target.node, reply.other)
+      // Ignore the sources named by a node with an older membership map: they may have missed all later writes.
+      const isBehind = reply.other !== null && reply.other.changes < this.#ctx.membership.history.length
+      this.#onReading(target, slot, isBehind ? { ...reply, arriving: null } : reply, sources)
     })
   }
 
-  #heard(target: Target, slot: Target, { copy, arriving, counts, countsIfSloppy }: Reading, sources: readonly EndpointId[]): void {
-    const { versioning } = this.#house
+  #onReading(
+    target: QuorumTarget,
+    slot: QuorumTarget,
+    { copy, arriving, counts, countsIfSloppy }: ReplicaReadResult,
+    sources: readonly EndpointId[],
+  ): void {
+    const { versioning } = this.#ctx
     const isSource = target.node !== slot.node
-    if (copy !== null) this.#merged = this.#house.copies.settled(this.#request.key, versioning.merge(this.#merged, copy))
+    if (copy !== null) this.#merged = this.#ctx.copies.withoutSupersededDuplicates(this.#request.key, versioning.merge(this.#merged, copy))
     if (!isSource) this.#responders.push({ ...target, digest: copy === null ? null : versioning.digest(copy) })
-    // A stand-in need not have had the partition.
-    if (counts >= this.#request.terms.r || target.home !== null) {
+    // A fallback node counts even if it never held the partition.
+    if (counts >= this.#request.terms.r || target.hintFor !== null) {
       this.#counting = [...this.#counting, slot]
-      if (!isSource && target.home === null) this.#asHomes.add(slot)
-      this.#close()
+      if (!isSource && target.hintFor === null) this.#directReplicas.add(slot)
+      this.#finishSlot()
       return
     }
     if (countsIfSloppy && !this.#request.terms.strict) this.#lastResort.push(slot)
-    // It may lack what was acknowledged before it came: who kept that counts in its place, and its own answer is part of the merge.
-    const known = [...sources, ...(arriving ?? [])]
-    const source = known.find((node) => !this.#asked.has(node) && (node === this.#house.id || this.#house.detector.isUp(node)))
+    // This replica may lack writes from before it got the partition. Merge its reply, but query a source to count in its place.
+    const candidates = [...sources, ...(arriving ?? [])]
+    const source = candidates.find((node) => !this.#asked.has(node) && (node === this.#ctx.id || this.#ctx.detector.isUp(node)))
     if (source === undefined) {
-      this.#close()
+      this.#finishSlot()
       return
     }
     reached(situations.readFromSource)
     this.#asked.add(source)
-    this.#ask({ node: source, home: null }, slot, MOST_SUBSTITUTES, known)
+    this.#query({ node: source, hintFor: null }, slot, MAX_FALLBACKS, candidates)
   }
 
-  /** A source that falls silent has none. */
-  #substitute(silent: Target, substitutes: number): void {
-    const next = substitutes < MOST_SUBSTITUTES ? this.#nextSpare() : null
+  /** Replaces an unresponsive target with the next fallback node. A source is not replaced. */
+  #substitute(failed: QuorumTarget, substitutes: number): void {
+    const next = substitutes < MAX_FALLBACKS ? this.#nextFallback() : null
     if (next === null) {
-      this.#close()
+      this.#finishSlot()
       return
     }
-    const target: Target = { node: next, home: silent.home ?? silent.node }
+    const target: QuorumTarget = { node: next, hintFor: failed.hintFor ?? failed.node }
     reached(situations.readSubstituted)
     this.#asked.add(next)
-    this.#ask(target, target, substitutes + 1)
+    this.#query(target, target, substitutes + 1)
   }
 
-  #nextSpare(): EndpointId | null {
+  #nextFallback(): EndpointId | null {
     for (;;) {
-      const next = this.#spare.shift()
+      const next = this.#spares.shift()
       if (next === undefined) return null
-      if (this.#house.detector.isUp(next)) return next
+      if (this.#ctx.detector.isUp(next)) return next
     }
   }
 
-  #close(): void {
-    this.#open--
-    if (this.#open === 0) this.#takeLastResort()
-    if (this.#request.terms.strict) this.#leaveOutFormer()
-    if (!this.#told && this.#counting.length >= this.#request.terms.r) this.#answer()
-    else if (!this.#told && this.#open === 0) this.#unmet(this.#request.terms.r, this.#counting)
-    if (this.#open === 0) this.#mendTheRest()
+  #finishSlot(): void {
+    this.#outstanding--
+    if (this.#outstanding === 0) this.#takeLastResort()
+    if (this.#request.terms.strict) this.#excludeFormerReplicas()
+    if (!this.#hasReplied && this.#counting.length >= this.#request.terms.r) this.#replyToClient()
+    else if (!this.#hasReplied && this.#outstanding === 0) this.#failQuorum(this.#request.terms.r, this.#counting)
+    if (this.#outstanding === 0) this.#repairStaleReplicas()
   }
 
-  /** Who is no home by a newer map may have missed writes since. */
-  #leaveOutFormer(): void {
-    this.#counting = this.#counting.filter((slot) => !(this.#asHomes.has(slot) && this.#former.has(slot.node)))
+  /** A node that is not a replica under a newer membership map may have missed writes. */
+  #excludeFormerReplicas(): void {
+    this.#counting = this.#counting.filter((slot) => !(this.#directReplicas.has(slot) && this.#formerReplicas.has(slot.node)))
   }
 
   #takeLastResort(): void {
@@ -152,46 +157,49 @@ class GetRun {
     this.#counting = [...this.#counting, ...[...unused].slice(0, lacking)]
   }
 
-  #answer(): void {
-    this.#told = true
-    const { options } = this.#house
+  #replyToClient(): void {
+    this.#hasReplied = true
+    const { options } = this.#ctx
     const copy = this.#merged
     const counting = this.#counting
-    const tell = (): void => {
-      const versions = distinct(copy.versions).map(({ op, value }) => ({ op, value }))
-      this.#done({ type: 'done', ...tallyOf(this.#house, counting), context: this.#house.versioning.contextOf(copy), versions })
+    const sendReply = (): void => {
+      const versions = distinctWrites(copy.versions).map(({ op, value }) => ({ op, value }))
+      this.#done({ type: 'done', ...quorumTallyOf(this.#ctx, counting), context: this.#ctx.versioning.contextOf(copy), versions })
     }
     if (options.readRepair !== 'blocking' || copy.versions.length === 0) {
-      tell()
+      sendReply()
       return
     }
-    // R8: the next read must not find an older value, so a write quorum has this one before anybody hears of it.
-    this.#repair = new RepairRun(this.#house, this.#request.key, copy)
-    this.#repair.block(this.#responders, this.#targets, options.w, (holders) => {
-      if (holders.length >= options.w) tell()
-      else this.#unmet(options.w, holders)
+    // Blocking read repair: a write quorum must hold this value before the client sees it, so that no later read returns an older one.
+    this.#repair = new ReadRepair(this.#ctx, this.#request.key, copy)
+    this.#repair.repairBlocking(this.#responders, this.#targets, options.w, (holders) => {
+      if (holders.length >= options.w) sendReply()
+      else this.#failQuorum(options.w, holders)
     })
   }
 
-  /** Nothing was changed by a read, so it certainly failed. */
-  #unmet(needed: number, counting: readonly Target[]): void {
-    this.#told = true
-    const missing = this.#plan.homes.filter((home) => !counting.some(({ node }) => node === home))
-    this.#done({ type: 'unmet', ...tallyOf(this.#house, counting), needed, missing, maybe: false })
+  /** Reports a definite failure, since a read changes nothing. */
+  #failQuorum(needed: number, counting: readonly QuorumTarget[]): void {
+    this.#hasReplied = true
+    const missing = this.#plan.replicas.filter((replica) => !counting.some(({ node }) => node === replica))
+    this.#done({ type: 'unmet', ...quorumTallyOf(this.#ctx, counting), needed, missing, maybe: false })
   }
 
-  /** All have answered or were given up: the stragglers are mended with what all of them know together. */
-  #mendTheRest(): void {
-    if (this.#house.options.readRepair === 'off') return
-    const repair = new RepairRun(this.#house, this.#request.key, this.#merged)
-    repair.mend(this.#responders.filter(({ node }) => this.#repair?.covers(node, this.#merged) !== true))
+  /** Once all targets have replied or timed out, sends the merged copy to the stale ones. */
+  #repairStaleReplicas(): void {
+    if (this.#ctx.options.readRepair === 'off') return
+    const repair = new ReadRepair(this.#ctx, this.#request.key, this.#merged)
+    repair.repairAsync(this.#responders.filter(({ node }) => this.#repair?.hasSent(node, this.#merged) !== true))
   }
 }
 
-function readReply(body: Readonly<Record<string, unknown>>): (Reading & { readonly other: OtherMap | null }) | null {
+function parseReadReply(body: Readonly<Record<string, unknown>>): (ReplicaReadResult & { readonly other: MapMismatch | null }) | null {
   if (body.type !== 'copy') return null
-  const [copy, arriving] = [readNull(body.copy, readCopy), readNull(body.arriving, (raw) => readList(raw, readEndpoint, MOST_SOURCES))]
-  const [counts, countsIfSloppy, other] = [readCount(body.counts), readFlag(body.countsIfSloppy), readOtherMap(body.other)]
+  const [copy, arriving] = [
+    readNullable(body.copy, parseCopy),
+    readNullable(body.arriving, (raw) => readList(raw, readEndpoint, MAX_SUBSTITUTES)),
+  ]
+  const [counts, countsIfSloppy, other] = [readCount(body.counts), readFlag(body.countsIfSloppy), parseMapMismatch(body.other)]
   if (copy === undefined || arriving === undefined || counts === undefined || countsIfSloppy === undefined || other === undefined)
     return null
   return { copy, arriving, counts, countsIfSloppy, other }

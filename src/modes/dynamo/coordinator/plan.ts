@@ -1,49 +1,49 @@
 /**
- * Who is to answer a request (§4.5, §4.6): the first N healthy nodes of the preference list, as this node sees them. Whoever is no home
- * of the key stands in for one that is away.
+ * Selects the nodes that serve a request (Dynamo §4.5, §4.6): the first N healthy nodes of the preference list in this node's view. A
+ * target that is not a replica of the key is a fallback node for one that is down.
  */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { House } from '../house.ts'
+import type { NodeContext } from '../house.ts'
 import type { Ring } from '../ring/ring.ts'
 
-export interface Target {
+export interface QuorumTarget {
   readonly node: EndpointId
-  /** The absent home it stands in for; null: it is a home. */
-  readonly home: EndpointId | null
+  /** The unavailable replica that this fallback node replaces, or null if the node is itself a replica. */
+  readonly hintFor: EndpointId | null
 }
 
-export interface Plan {
+export interface TargetPlan {
   readonly partition: number
-  readonly homes: readonly EndpointId[]
-  readonly targets: readonly Target[]
-  /** Homes that are not asked. Some have a stand-in among the targets. */
+  readonly replicas: readonly EndpointId[]
+  readonly targets: readonly QuorumTarget[]
+  /** Replicas that are not among the targets. Some may have a fallback node there. */
   readonly absent: readonly EndpointId[]
-  /** Healthy nodes after the targets, in the order of the walk: the next stand-ins. */
-  readonly spare: readonly EndpointId[]
+  /** The remaining healthy nodes in preference order, to be used as further fallback nodes. */
+  readonly spares: readonly EndpointId[]
 }
 
-/** The plans of a ring while everybody answers, which is nearly always: then a partition has one. A changed map is another ring. */
-const UNDISTURBED = new WeakMap<Ring, Map<number, Plan>>()
+/** Cache of plans by ring and partition, for the common case in which all nodes are up. */
+const HEALTHY_PLANS = new WeakMap<Ring, Map<number, TargetPlan>>()
 
-/** `avoid`: nodes that were just asked in vain, whatever the detector says. */
-export function planFor(house: House, key: string, avoid: ReadonlySet<EndpointId>): Plan {
-  const { ring } = house.membership
+/** `avoid` lists nodes that just failed to respond. They are skipped even if the failure detector considers them up. */
+export function selectTargets(ctx: NodeContext, key: string, avoid: ReadonlySet<EndpointId>): TargetPlan {
+  const { ring } = ctx.membership
   const partition = ring.partitionOf(key)
-  if (avoid.size > 0 || !house.detector.allUp) return workOut(house, ring, partition, avoid)
-  const plans = UNDISTURBED.get(ring) ?? new Map<number, Plan>()
-  UNDISTURBED.set(ring, plans)
-  const plan = plans.get(partition) ?? workOut(house, ring, partition, avoid)
+  if (avoid.size > 0 || !ctx.detector.allUp) return computePlan(ctx, ring, partition, avoid)
+  const plans = HEALTHY_PLANS.get(ring) ?? new Map<number, TargetPlan>()
+  HEALTHY_PLANS.set(ring, plans)
+  const plan = plans.get(partition) ?? computePlan(ctx, ring, partition, avoid)
   plans.set(partition, plan)
   return plan
 }
 
-function workOut(house: House, ring: Ring, partition: number, avoid: ReadonlySet<EndpointId>): Plan {
-  const homes = ring.homes(partition)
-  const isHealthy = (node: EndpointId): boolean => node === house.id || (house.detector.isUp(node) && !avoid.has(node))
-  const healthy = ring.preference(partition).filter(isHealthy)
-  const first = healthy.slice(0, house.options.n)
-  const absent = homes.filter((home) => !first.includes(home))
-  let standIns = 0
-  const targets = first.map((node): Target => ({ node, home: homes.includes(node) ? null : (absent[standIns++] ?? null) }))
-  return { partition, homes, targets, absent, spare: healthy.slice(first.length) }
+function computePlan(ctx: NodeContext, ring: Ring, partition: number, avoid: ReadonlySet<EndpointId>): TargetPlan {
+  const replicas = ring.replicasOf(partition)
+  const isHealthy = (node: EndpointId): boolean => node === ctx.id || (ctx.detector.isUp(node) && !avoid.has(node))
+  const healthy = ring.preferenceListOf(partition).filter(isHealthy)
+  const first = healthy.slice(0, ctx.options.n)
+  const absent = replicas.filter((replica) => !first.includes(replica))
+  let fallbacks = 0
+  const targets = first.map((node): QuorumTarget => ({ node, hintFor: replicas.includes(node) ? null : (absent[fallbacks++] ?? null) }))
+  return { partition, replicas, targets, absent, spares: healthy.slice(first.length) }
 }

@@ -1,21 +1,27 @@
-/** Asks a replica until it answers or counts as down: a datagram may be lost, and a slow disk is no dead node. */
+/** Retries a request to a replica until it replies or is marked down, since a datagram may be lost or a disk may be slow. */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { Body, House } from '../house.ts'
+import type { MessageBody, NodeContext } from '../house.ts'
 
-/** The question is asked this often, once a detector timeout. */
-const MOST_TRIES = 6
-/** A slot whose target fell silent is given to the next stand-in this often. */
-export const MOST_SUBSTITUTES = 2
+/** Each attempt waits for one failure detector timeout. */
+const MAX_TRIES = 6
+/** Maximum number of fallback nodes tried in turn for one unresponsive target. */
+export const MAX_FALLBACKS = 2
 
-/** So long after a write began its copies may still be sent out: to a target, and to those who stand in for it. Microseconds. */
-export function longestPursuitUs(detectorUs: number): number {
-  return MOST_TRIES * (1 + MOST_SUBSTITUTES) * detectorUs
+/** Returns how long after its start a write may still be sent to a replica or a fallback node, in µs. */
+export function maxReplicationUs(detectorUs: number): number {
+  return MAX_TRIES * (1 + MAX_FALLBACKS) * detectorUs
 }
 
-/** `done` hears the answer, or null: at the latest after six detector timeouts. The question must bear repetition. */
-export function pursue(house: House, to: EndpointId, body: Body, done: (answer: Body | null) => void, tries = MOST_TRIES): void {
-  house.ask(to, body, house.options.detectorUs, (answer) => {
-    if (answer === null && tries > 1 && house.detector.isUp(to)) pursue(house, to, body, done, tries - 1)
-    else done(answer)
+/** Calls `done` with the reply, or with null after at most `tries` failure detector timeouts. The request must be idempotent. */
+export function callWithRetry(
+  ctx: NodeContext,
+  to: EndpointId,
+  body: MessageBody,
+  done: (reply: MessageBody | null) => void,
+  tries = MAX_TRIES,
+): void {
+  ctx.call(to, body, ctx.options.detectorUs, (reply) => {
+    if (reply === null && tries > 1 && ctx.detector.isUp(to)) callWithRetry(ctx, to, body, done, tries - 1)
+    else done(reply)
   })
 }

@@ -1,214 +1,224 @@
 /**
- * A write, coordinated here (§4.5): the event is minted on this node's own copy, the whole copy goes to all N, and the client hears of
- * it when W have it. Whoever falls silent meanwhile gets a stand-in (§4.6).
+ * Coordinates a write (Dynamo §4.5): creates the new version on the local copy, sends the whole copy to N nodes, and replies after W
+ * acknowledgements. An unresponsive replica is replaced by a fallback node (§4.6).
  */
 
 import type { EndpointId } from '../../../machine/contract.ts'
 import { reached } from '../../../machine/situations.ts'
 import { readCount } from '../../shape.ts'
-import type { ClientAnswer } from '../client-protocol.ts'
-import type { House } from '../house.ts'
-import { bytesOf, MOST_COPY_BYTES, sizeOf } from '../items.ts'
-import { FormerHomes, mapToTell, readOtherMap } from '../other-map.ts'
-import { copyHere, countsInWrites, keep, type Replicate } from '../replica.ts'
-import { siblingsOf } from '../siblings.ts'
+import type { DynamoReply } from '../client-protocol.ts'
+import type { NodeContext } from '../house.ts'
+import { MAX_COPY_BYTES, roughWireSizeOf, wireSizeOf } from '../items.ts'
+import { confirmedMapDigest, FormerReplicas, parseMapMismatch } from '../other-map.ts'
+import { localCopyOf, maxWriteQuorumFor, type ReplicateRequest, storeCopyOrHint } from '../replica.ts'
+import { countSiblings } from '../siblings.ts'
 import { situations } from '../situations.ts'
-import { shown } from '../text.ts'
-import { has, lastOf } from '../versions/causality.ts'
-import type { Causality, Copy, Version } from '../versions.ts'
-import type { Plan, Target } from './plan.ts'
-import { MOST_SUBSTITUTES, pursue } from './pursue.ts'
-import { tallyOf } from './tally.ts'
-import type { Request } from './terms.ts'
+import { sanitizeForDisplay } from '../text.ts'
+import { hasDot, lastCounterOf } from '../versions/causality.ts'
+import type { CausalContext, KeyCopy, ValueVersion } from '../versions.ts'
+import type { QuorumTarget, TargetPlan } from './plan.ts'
+import { callWithRetry, MAX_FALLBACKS } from './pursue.ts'
+import { quorumTallyOf } from './tally.ts'
+import type { ValidRequest } from './terms.ts'
 
-export type Put = Extract<Request, { type: 'put' }>
+export type PutRequest = Extract<ValidRequest, { type: 'put' }>
 
-export function coordinatePut(house: House, request: Put, plan: Plan, done: (answer: ClientAnswer) => void): void {
+export function coordinatePut(ctx: NodeContext, request: PutRequest, plan: TargetPlan, done: (reply: DynamoReply) => void): void {
   const { key, op, value, context } = request
-  const home = plan.targets.find(({ node }) => node === house.id)?.home ?? null
-  if (home !== null && !house.hints.accepts(home)) {
-    // An event that its maker does not keep could be taken for replaced when the write is repeated here.
-    done({ type: 'refused', code: 'not-here', why: `${house.id} keeps no more hints for ${home}`, maybe: false })
+  const hintFor = plan.targets.find(({ node }) => node === ctx.id)?.hintFor ?? null
+  if (hintFor !== null && !ctx.hints.accepts(hintFor)) {
+    // The coordinator must store the version that it creates. Otherwise a retry could mistake that version for superseded.
+    done({ type: 'refused', code: 'not-here', why: `${ctx.id} keeps no more hints for ${hintFor}`, maybe: false })
     return
   }
-  const base = copyHere(house, key) ?? house.versioning.empty
-  const actor = house.copies.actorFor(key, base)
-  if (context !== null && isForeign(house, context, base, actor)) {
+  const base = localCopyOf(ctx, key) ?? ctx.versioning.empty
+  const actor = ctx.copies.actorFor(key, base)
+  if (context !== null && isForeignContext(ctx, context, base, actor)) {
     done({
       type: 'refused',
       code: 'malformed',
-      why: `the context is not one of ${shown(key, 24)}: it holds events that ${house.id} has not made`,
+      why: `the context is not one of ${sanitizeForDisplay(key, 24)}: it holds events that ${ctx.id} has not made`,
       maybe: false,
     })
     return
   }
-  // Where nothing is left of the key, a delete may have replaced it that was reaped meanwhile.
-  const known = base.versions.length > 0 ? base : (house.copies.reaped(key) ?? base)
-  const replaced = replacedSince(house, key, op, known)
-  const write = { context, value, op, actor, wallMs: house.wallMs }
+  // If the key has no versions, a tombstone that has since been purged may have superseded this write.
+  const baseline = base.versions.length > 0 ? base : (ctx.copies.purgedTombstoneOf(key) ?? base)
+  const replaced = findSupersededVersion(ctx, key, op, baseline)
+  const write = { context, value, op, actor, wallMs: ctx.wallMs }
   if (replaced !== null) {
     reached(situations.replacedWriteRepeated)
-    // A late repetition of a write that was replaced since: minted again it would bring back what others overwrote on purpose.
-    const { context: holds } = house.versioning.write({ ...known, versions: [...known.versions, replaced] }, write)
-    new PutRun(house, request, plan, known, holds, done).begin()
+    // This is a late retry of a superseded write. A new version would resurrect a value that was overwritten on purpose.
+    const { context: newContext } = ctx.versioning.write({ ...baseline, versions: [...baseline.versions, replaced] }, write)
+    new PutCoordinator(ctx, request, plan, baseline, newContext, done).begin()
     return
   }
-  const written = house.versioning.write(base, write)
-  const why = tooMany(house, key, base, written.copy)
+  const written = ctx.versioning.write(base, write)
+  const why = checkLimits(ctx, key, base, written.copy)
   if (why !== null) {
     done({ type: 'refused', code: 'siblings', why, maybe: false })
     return
   }
-  const made = written.copy.versions.find((version) => version.op === op && version.dot.actor === actor)
-  if (made !== undefined) house.copies.minted(key, made)
-  new PutRun(house, request, plan, house.copies.settled(key, written.copy), written.context, done).begin()
+  const created = written.copy.versions.find((version) => version.op === op && version.dot.actor === actor)
+  if (created !== undefined) ctx.copies.recordVersion(key, created)
+  new PutCoordinator(ctx, request, plan, ctx.copies.withoutSupersededDuplicates(key, written.copy), written.context, done).begin()
 }
 
-/** Why no client may make this of the key; null if it may. To make fewer, or less, is always allowed. */
-function tooMany({ options }: House, key: string, base: Copy, written: Copy): string | null {
-  const siblings = siblingsOf(written)
-  if (siblings > options.siblingLimit && siblings > siblingsOf(base)) {
-    return `${shown(key, 24)} would have ${siblings} siblings, the limit is ${options.siblingLimit}`
+/** Returns why the write exceeds the sibling or size limit, or null. A write that does not grow the copy is always allowed. */
+function checkLimits({ options }: NodeContext, key: string, base: KeyCopy, written: KeyCopy): string | null {
+  const siblings = countSiblings(written)
+  if (siblings > options.siblingLimit && siblings > countSiblings(base)) {
+    return `${sanitizeForDisplay(key, 24)} would have ${siblings} siblings, the limit is ${options.siblingLimit}`
   }
-  // Roughly first: that is never too little, and nearly always enough.
-  if (siblings < 2 || sizeOf(key, written) <= MOST_COPY_BYTES) return null
-  const bytes = bytesOf(key, written)
-  if (bytes <= MOST_COPY_BYTES || bytes <= bytesOf(key, base)) return null
-  return `${shown(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, the limit is ${MOST_COPY_BYTES / 1024}`
+  // Try the cheap upper bound on the size first. It nearly always suffices.
+  if (siblings < 2 || roughWireSizeOf(key, written) <= MAX_COPY_BYTES) return null
+  const bytes = wireSizeOf(key, written)
+  if (bytes <= MAX_COPY_BYTES || bytes <= wireSizeOf(key, base)) return null
+  return `${sanitizeForDisplay(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, the limit is ${MAX_COPY_BYTES / 1024}`
 }
 
-/** What the write made when it came first, if that is known here and gone: the base has seen its event, and keeps it no more. */
-function replacedSince(house: House, key: string, op: string, base: Copy): Version | null {
+/**
+ * Returns the version that an earlier attempt of this write created, if it has been superseded: `base` has seen its dot but no longer holds
+ * it.
+ */
+function findSupersededVersion(ctx: NodeContext, key: string, op: string, base: KeyCopy): ValueVersion | null {
   if (base.versions.length === 0 || base.versions.some((version) => version.op === op)) return null
-  const made = house.copies.madeBefore(key, op)
-  // The last writer's copies have seen nothing: whatever is there now won over it.
-  return made !== null && (house.options.versions === 'lww' || has(base.seen, made.dot)) ? made : null
+  const earlier = ctx.copies.findRecentWrite(key, op)
+  // Last-write-wins copies track no causality, so whatever is stored now has won over the write.
+  return earlier !== null && (ctx.options.versions === 'lww' || hasDot(base.seen, earlier.dot)) ? earlier : null
 }
 
-/** Nobody else makes events under this node's name, so a context that holds later ones was not handed out for this key. */
-function isForeign(house: House, context: Causality, base: Copy, actor: string): boolean {
-  if (house.options.versions !== 'dotted' || house.bug === 'no-incarnation') return false
-  return lastOf(context, actor) > lastOf(base.seen, actor)
+/** Whether the context has dots of this node's actor that the node never created for this key, so that it must belong to another key. */
+function isForeignContext(ctx: NodeContext, context: CausalContext, base: KeyCopy, actor: string): boolean {
+  if (ctx.options.versions !== 'dotted' || ctx.bug === 'no-incarnation') return false
+  return lastCounterOf(context, actor) > lastCounterOf(base.seen, actor)
 }
 
-class PutRun {
-  readonly #house: House
-  readonly #request: Put
-  readonly #plan: Plan
-  readonly #copy: Copy
-  readonly #context: Causality
-  readonly #done: (answer: ClientAnswer) => void
-  readonly #acknowledged: Target[] = []
-  /** Those of them that are homes, and whose map enough others have. */
-  readonly #countable = new Set<Target>()
-  readonly #former: FormerHomes
-  readonly #spare: EndpointId[]
-  /** Targets that have neither acknowledged nor been given up. */
-  #open: number
-  #told = false
+class PutCoordinator {
+  readonly #ctx: NodeContext
+  readonly #request: PutRequest
+  readonly #plan: TargetPlan
+  readonly #copy: KeyCopy
+  readonly #context: CausalContext
+  readonly #done: (reply: DynamoReply) => void
+  readonly #acknowledged: QuorumTarget[] = []
+  /** The acknowledgements that count towards a strict quorum: those of replicas whose membership map enough peers have confirmed. */
+  readonly #countable = new Set<QuorumTarget>()
+  readonly #formerReplicas: FormerReplicas
+  readonly #spares: EndpointId[]
+  /** Number of targets that have neither acknowledged nor been given up. */
+  #outstanding: number
+  #hasReplied = false
 
-  constructor(house: House, request: Put, plan: Plan, copy: Copy, context: Causality, done: (answer: ClientAnswer) => void) {
-    this.#house = house
+  constructor(
+    ctx: NodeContext,
+    request: PutRequest,
+    plan: TargetPlan,
+    copy: KeyCopy,
+    context: CausalContext,
+    done: (reply: DynamoReply) => void,
+  ) {
+    this.#ctx = ctx
     this.#request = request
     this.#plan = plan
     this.#copy = copy
     this.#context = context
     this.#done = done
-    this.#former = new FormerHomes(house, plan.homes)
-    this.#spare = [...plan.spare]
-    this.#open = plan.targets.length
+    this.#formerReplicas = new FormerReplicas(ctx, plan.replicas)
+    this.#spares = [...plan.spares]
+    this.#outstanding = plan.targets.length
   }
 
   begin(): void {
     const { targets } = this.#plan
-    const durable = this.#durableOne()
+    const durable = this.#pickDurableTarget()
     for (const target of targets) {
-      if (target.node === this.#house.id) this.#keepHere(target, target === durable)
+      if (target.node === this.#ctx.id) this.#storeLocally(target, target === durable)
       else this.#send(target, target === durable, 0)
     }
   }
 
-  /** With `durability=one` a replica other than this node, if there is one, syncs before it acknowledges (§6.1). */
-  #durableOne(): Target | null {
-    const { id, options, random } = this.#house
+  /** With `durability=one`, picks the replica that fsyncs before it acknowledges, preferably not the coordinator (Dynamo §6.1). */
+  #pickDurableTarget(): QuorumTarget | null {
+    const { id, options, random } = this.#ctx
     if (options.durability !== 'one') return null
     const { targets } = this.#plan
     const others = targets.filter(({ node }) => node !== id)
     return others.length > 0 ? random.pick(others) : (targets[0] ?? null)
   }
 
-  #keepHere(target: Target, durable: boolean): void {
-    const kept = keep(this.#house, this.#request.key, this.#copy, target.home, 'write', durable)
-    if (kept === null) this.#lost()
-    else if (kept.position === null) this.#ackHere(target)
-    else this.#house.whenDurable(kept.position, () => this.#ackHere(target), kept.stream)
+  #storeLocally(target: QuorumTarget, durable: boolean): void {
+    const stored = storeCopyOrHint(this.#ctx, this.#request.key, this.#copy, target.hintFor, 'write', durable)
+    if (stored === null) this.#giveUpSlot()
+    else if (stored.position === null) this.#ackLocally(target)
+    else this.#ctx.whenDurable(stored.position, () => this.#ackLocally(target), stored.stream)
   }
 
-  #send(target: Target, durable: boolean, substitutes: number): void {
+  #send(target: QuorumTarget, durable: boolean, substitutes: number): void {
     const { key } = this.#request
-    const map = mapToTell(this.#house)
-    const body: Replicate = { type: 'replicate', key, copy: this.#copy, home: target.home, durable, cause: 'replicate', map }
-    pursue(this.#house, target.node, { ...body }, (answer) => {
-      const [other, counts] = answer?.type === 'replicated' ? [readOtherMap(answer.other), readCount(answer.counts)] : []
+    const map = confirmedMapDigest(this.#ctx)
+    const body: ReplicateRequest = { type: 'replicate', key, copy: this.#copy, home: target.hintFor, durable, cause: 'replicate', map }
+    callWithRetry(this.#ctx, target.node, { ...body }, (reply) => {
+      const [other, counts] = reply?.type === 'replicated' ? [parseMapMismatch(reply.other), readCount(reply.counts)] : []
       if (other === undefined || counts === undefined) {
         this.#substitute(target, durable, substitutes)
         return
       }
-      this.#former.heard(target.node, other)
+      this.#formerReplicas.recordReply(target.node, other)
       this.#ack(target, counts)
     })
   }
 
-  /** Its hint goes to the next healthy node, also after the client was answered: N copies were asked for. */
-  #substitute(silent: Target, durable: boolean, substitutes: number): void {
-    const next = substitutes < MOST_SUBSTITUTES ? this.#nextSpare() : null
+  /** Sends the write as a hint to the next healthy node. This continues after the reply to the client, to reach N copies. */
+  #substitute(failed: QuorumTarget, durable: boolean, substitutes: number): void {
+    const next = substitutes < MAX_FALLBACKS ? this.#nextFallback() : null
     if (next === null) {
-      this.#lost()
+      this.#giveUpSlot()
       return
     }
     reached(situations.writeSubstituted)
-    this.#send({ node: next, home: silent.home ?? silent.node }, durable, substitutes + 1)
+    this.#send({ node: next, hintFor: failed.hintFor ?? failed.node }, durable, substitutes + 1)
   }
 
-  #nextSpare(): EndpointId | null {
-    if (!this.#house.options.hintedHandoff) return null
+  #nextFallback(): EndpointId | null {
+    if (!this.#ctx.options.hintedHandoff) return null
     for (;;) {
-      const next = this.#spare.shift()
+      const next = this.#spares.shift()
       if (next === undefined) return null
-      if (next !== this.#house.id && this.#house.detector.isUp(next)) return next
+      if (next !== this.#ctx.id && this.#ctx.detector.isUp(next)) return next
     }
   }
 
-  #ackHere(target: Target): void {
-    this.#ack(target, countsInWrites(this.#house, this.#request.key))
+  #ackLocally(target: QuorumTarget): void {
+    this.#ack(target, maxWriteQuorumFor(this.#ctx, this.#request.key))
   }
 
-  #ack(target: Target, counts: number): void {
-    this.#open--
+  #ack(target: QuorumTarget, counts: number): void {
+    this.#outstanding--
     this.#acknowledged.push(target)
-    if (target.home === null && counts >= this.#request.terms.w) this.#countable.add(target)
-    this.#settle()
+    if (target.hintFor === null && counts >= this.#request.terms.w) this.#countable.add(target)
+    this.#replyIfDecided()
   }
 
-  #lost(): void {
-    this.#open--
-    this.#settle()
+  #giveUpSlot(): void {
+    this.#outstanding--
+    this.#replyIfDecided()
   }
 
-  #settle(): void {
-    if (this.#told) return
+  #replyIfDecided(): void {
+    if (this.#hasReplied) return
     const { terms } = this.#request
     const counting = terms.strict
-      ? this.#acknowledged.filter((target) => this.#countable.has(target) && !this.#former.has(target.node))
+      ? this.#acknowledged.filter((target) => this.#countable.has(target) && !this.#formerReplicas.has(target.node))
       : this.#acknowledged
-    if (counting.length < terms.w && this.#open > 0) return
-    this.#told = true
-    const tally = tallyOf(this.#house, counting)
+    if (counting.length < terms.w && this.#outstanding > 0) return
+    this.#hasReplied = true
+    const tally = quorumTallyOf(this.#ctx, counting)
     if (counting.length >= terms.w) {
       this.#done({ type: 'done', ...tally, context: this.#context, versions: null })
       return
     }
-    const missing = this.#plan.homes.filter((home) => !this.#acknowledged.some(({ node }) => node === home))
+    const missing = this.#plan.replicas.filter((replica) => !this.#acknowledged.some(({ node }) => node === replica))
     this.#done({ type: 'unmet', ...tally, needed: terms.w, missing, maybe: true })
   }
 }

@@ -1,105 +1,110 @@
-/** Read repair (§5): whoever answered a read with less than all answers together know is sent the rest. */
+/** Read repair (Dynamo §5): sends the merged result of a read to the replicas that returned a stale copy. */
 
 import type { EndpointId } from '../../../machine/contract.ts'
 import { reached } from '../../../machine/situations.ts'
-import type { House } from '../house.ts'
-import { keep, type Replicate } from '../replica.ts'
+import type { NodeContext } from '../house.ts'
+import { type ReplicateRequest, storeCopyOrHint } from '../replica.ts'
 import { situations } from '../situations.ts'
-import type { Copy } from '../versions.ts'
-import type { Target } from './plan.ts'
-import { pursue } from './pursue.ts'
+import type { KeyCopy } from '../versions.ts'
+import type { QuorumTarget } from './plan.ts'
+import { callWithRetry } from './pursue.ts'
 
-/** What a replica answered. */
-export interface Responder extends Target {
-  /** Null: it has no copy. */
+/** A target that has replied to a read. */
+export interface ReadResponder extends QuorumTarget {
+  /** The digest of the copy that it returned, or null if it has none. */
   readonly digest: string | null
 }
 
-export class RepairRun {
-  readonly #house: House
+export class ReadRepair {
+  readonly #ctx: NodeContext
   readonly #key: string
-  readonly #copy: Copy
+  readonly #copy: KeyCopy
   readonly #digest: string
   readonly #sent = new Set<EndpointId>()
 
-  constructor(house: House, key: string, copy: Copy) {
-    this.#house = house
+  constructor(ctx: NodeContext, key: string, copy: KeyCopy) {
+    this.#ctx = ctx
     this.#key = key
     this.#copy = copy
-    this.#digest = house.versioning.digest(copy)
+    this.#digest = ctx.versioning.digest(copy)
   }
 
-  /** After the answer: nobody waits for it. */
-  mend(responders: readonly Responder[]): void {
+  /** Repairs the stale responders without waiting for them. */
+  repairAsync(responders: readonly ReadResponder[]): void {
     for (const responder of responders) if (this.#isStale(responder)) this.#send(responder, () => {})
   }
 
-  /** Before the answer: `done` hears who holds the copy as soon as `wanted` do, or when no more can be had. `targets`: the N. */
-  block(responders: readonly Responder[], targets: readonly Target[], wanted: number, done: (holders: readonly Target[]) => void): void {
-    const holders: Target[] = responders.filter((responder) => !this.#isStale(responder))
-    if (holders.length >= wanted) {
+  /** Repairs before the client gets its reply. Calls `done` with the nodes that hold the copy, once `needed` do or no more can. */
+  repairBlocking(
+    responders: readonly ReadResponder[],
+    targets: readonly QuorumTarget[],
+    needed: number,
+    done: (holders: readonly QuorumTarget[]) => void,
+  ): void {
+    const holders: QuorumTarget[] = responders.filter((responder) => !this.#isStale(responder))
+    if (holders.length >= needed) {
       done(holders)
       return
     }
     const stale = responders.filter((responder) => this.#isStale(responder))
-    // Those that have not answered yet are sent it only where those that have are too few.
-    const silent = targets.filter(({ node }) => !responders.some((responder) => responder.node === node))
-    const lacking = holders.length + stale.length < wanted ? [...stale, ...silent] : stale
+    // Include the targets that have not replied yet only if the responders are too few.
+    const unanswered = targets.filter(({ node }) => !responders.some((responder) => responder.node === node))
+    const lacking = holders.length + stale.length < needed ? [...stale, ...unanswered] : stale
     if (lacking.length === 0) {
       done(holders)
       return
     }
     reached(situations.blockingRepair)
-    this.#house.count('blocking-repairs')
-    let open = lacking.length
-    let told = false
+    this.#ctx.count('blocking-repairs')
+    let outstanding = lacking.length
+    let isDone = false
     for (const target of lacking) {
-      this.#send(target, (holds) => {
-        open--
-        if (holds) holders.push(target)
-        if (told || (holders.length < wanted && open > 0)) return
-        told = true
+      this.#send(target, (isStored) => {
+        outstanding--
+        if (isStored) holders.push(target)
+        if (isDone || (holders.length < needed && outstanding > 0)) return
+        isDone = true
         done(holders)
       })
     }
   }
 
-  /** Whether this repair sends, or sent, the node this very copy. */
-  covers(node: EndpointId, copy: Copy): boolean {
-    return this.#sent.has(node) && this.#house.versioning.digest(copy) === this.#digest
+  /** Whether this repair has already sent exactly this copy to the node. */
+  hasSent(node: EndpointId, copy: KeyCopy): boolean {
+    return this.#sent.has(node) && this.#ctx.versioning.digest(copy) === this.#digest
   }
 
-  #isStale({ digest }: Responder): boolean {
-    return digest !== this.#digest && !(digest === null && this.#isNothing)
+  #isStale({ digest }: ReadResponder): boolean {
+    return digest !== this.#digest && !(digest === null && this.#isEmptyOrPurgeable)
   }
 
-  /** Nothing was ever written, or only tombstones are left that may be reaped (T4): to lack them is no fault. */
-  get #isNothing(): boolean {
-    const { wallMs, options } = this.#house
+  /** Whether the copy is empty or has only tombstones past the grace period. A replica without such a copy is not stale. */
+  get #isEmptyOrPurgeable(): boolean {
+    const { wallMs, options } = this.#ctx
     return this.#copy.versions.every((version) => version.value === null && wallMs - version.wallMs > options.graceUs / 1_000)
   }
 
-  #send(target: Target, done: (holds: boolean) => void): void {
+  #send(target: QuorumTarget, done: (isStored: boolean) => void): void {
     this.#sent.add(target.node)
     reached(situations.readRepair)
-    this.#house.count('read-repairs')
-    if (target.node === this.#house.id) {
-      const kept = keep(this.#house, this.#key, this.#copy, target.home, 'read-repair', false)
-      if (kept === null) done(false)
-      else if (kept.position === null) done(true)
-      else this.#house.whenDurable(kept.position, () => done(true), kept.stream)
+    this.#ctx.count('read-repairs')
+    if (target.node === this.#ctx.id) {
+      const stored = storeCopyOrHint(this.#ctx, this.#key, this.#copy, target.hintFor, 'read-repair', false)
+      if (stored === null) done(false)
+      else if (stored.position === null) done(true)
+      else this.#ctx.whenDurable(stored.position, () => done(true), stored.stream)
       return
     }
-    const { digest: map } = this.#house.membership.ring
-    const body: Replicate = {
+    const { digest: map } = this.#ctx.membership.ring
+    const body: ReplicateRequest = {
       type: 'replicate',
       key: this.#key,
       copy: this.#copy,
-      home: target.home,
+      home: target.hintFor,
       durable: false,
       cause: 'read-repair',
       map,
     }
-    pursue(this.#house, target.node, { ...body }, (answer) => done(answer?.type === 'replicated'))
+    callWithRetry(this.#ctx, target.node, { ...body }, (reply) => done(reply?.type === 'replicated'))
   }
 }

@@ -1,180 +1,182 @@
-/** Where requests come in: looked at, then coordinated here or passed on to somebody who may (§4.5). */
+/**
+ * The entry point for client reads and writes: validates each request, then coordinates it or forwards it to a node that can (Dynamo §4.5).
+ */
 
 import type { EndpointId } from '../../../machine/contract.ts'
 import { reached } from '../../../machine/situations.ts'
-import type { ClientAnswer, RefusalCode } from '../client-protocol.ts'
-import type { Body, House } from '../house.ts'
+import type { DynamoReply, RefusalCode } from '../client-protocol.ts'
+import type { MessageBody, NodeContext } from '../house.ts'
 import { situations } from '../situations.ts'
-import { Forwarding, MOST_HOPS, type Outcome } from './forward.ts'
+import { type ForwardOutcome, MAX_HOPS, RequestForwarder } from './forward.ts'
 import { coordinateGet } from './get.ts'
-import { type Plan, planFor, type Target } from './plan.ts'
+import { type QuorumTarget, selectTargets, type TargetPlan } from './plan.ts'
 import { coordinatePut } from './put.ts'
-import { tallyOf } from './tally.ts'
-import { type Request, readRequest } from './terms.ts'
+import { quorumTallyOf } from './tally.ts'
+import { parseRequest, type ValidRequest } from './terms.ts'
 
-/** More operations under way here than this are refused: fast errors, and a node that recovers (F50). */
-const MOST_RUNNING = 2_048
+/** Load shedding: further concurrent requests are refused, so that clients fail fast and the node can recover. */
+const MAX_RUNNING = 2_048
 
-type Done = (answer: ClientAnswer) => void
+type Done = (result: DynamoReply) => void
 
-/** One request on its way through this node. */
-interface Passage {
-  readonly request: Request
-  readonly body: Body
-  /** Nodes that had it before. */
+/** The routing state of one request on this node. */
+interface RoutedRequest {
+  readonly request: ValidRequest
+  readonly body: MessageBody
+  /** The nodes that the request has already visited. */
   readonly path: readonly EndpointId[]
-  /** Nodes that did not take it. */
+  /** The nodes that declined the forwarded request or timed out. */
   readonly tried: Set<EndpointId>
-  /** One of them may have, and only its answer was lost. */
+  /** Whether one of the tried nodes may have executed the request. */
   maybe: boolean
   readonly done: Done
 }
 
-export function serveRequests(house: House): void {
-  const requests = new Requests(house)
+export function serveClientRequests(ctx: NodeContext): void {
+  const dispatcher = new RequestDispatcher(ctx)
   for (const type of ['put', 'get']) {
-    house.serve(type, (_from, body, answer) => {
-      // What a former life refused for certain must not be done by a second copy that comes now (lives.ts).
-      if (typeof body.life === 'number' && body.life !== house.life) {
+    ctx.serve(type, (_from, body, result) => {
+      // Fencing: a delayed duplicate must not execute a write that an earlier incarnation refused (incarnation-fencing.ts).
+      if (typeof body.life === 'number' && body.life !== ctx.incarnation) {
         reached(situations.otherIncarnation)
-        answer({ type: 'other-life', life: house.life })
-      } else requests.enter(body, [], (outcome) => answer({ ...outcome }))
+        result({ type: 'other-life', life: ctx.incarnation })
+      } else dispatcher.dispatch(body, [], (outcome) => result({ ...outcome }))
     })
   }
 }
 
-class Requests {
-  readonly #house: House
-  readonly #forwarding: Forwarding
+class RequestDispatcher {
+  readonly #ctx: NodeContext
+  readonly #forwarder: RequestForwarder
   #running = 0
 
-  constructor(house: House) {
-    this.#house = house
-    this.#forwarding = new Forwarding(house, (_from, body, path, done) => {
-      if (!house.membership.isMember || this.#running >= MOST_RUNNING) return false
-      this.enter(body, path, done)
+  constructor(ctx: NodeContext) {
+    this.#ctx = ctx
+    this.#forwarder = new RequestForwarder(ctx, (_from, body, path, done) => {
+      if (!ctx.membership.isMember || this.#running >= MAX_RUNNING) return false
+      this.dispatch(body, path, done)
       return true
     })
   }
 
-  enter(body: Body, path: readonly EndpointId[], reply: Done): void {
-    const house = this.#house
-    const map = house.membership.ring.digest
+  dispatch(body: MessageBody, path: readonly EndpointId[], reply: Done): void {
+    const ctx = this.#ctx
+    const map = ctx.membership.ring.digest
     const refuse = (code: RefusalCode, why: string): void => {
-      house.count(`refused-${code}`)
+      ctx.count(`refused-${code}`)
       reply({ type: 'refused', code, why, maybe: false, map })
     }
-    const read = readRequest(house, body)
-    if (!read.ok) refuse(read.code, read.why)
-    else if (!house.membership.isMember) refuse('not-here', `${house.id} is no member of the ring`)
-    else if (this.#running >= MOST_RUNNING) refuse('overloaded', `${this.#running} operations are under way`)
+    const parsed = parseRequest(ctx, body)
+    if (!parsed.ok) refuse(parsed.code, parsed.why)
+    else if (!ctx.membership.isMember) refuse('not-here', `${ctx.id} is no member of the ring`)
+    else if (this.#running >= MAX_RUNNING) refuse('overloaded', `${this.#running} operations are under way`)
     else {
       this.#running++
-      const done: Done = (answer) => {
+      const done: Done = (result) => {
         this.#running--
-        reply({ map: house.membership.ring.digest, ...answer })
+        reply({ map: ctx.membership.ring.digest, ...result })
       }
-      this.#route({ request: read.request, body, path, tried: new Set(), maybe: false, done })
+      this.#route({ request: parsed.request, body, path, tried: new Set(), maybe: false, done })
     }
   }
 
-  #route(passage: Passage): void {
-    const house = this.#house
-    const { request, path, tried, done } = passage
-    const plan = planFor(house, request.key, NOBODY)
-    const unmet = this.#tooFew(passage, plan)
+  #route(routed: RoutedRequest): void {
+    const ctx = this.#ctx
+    const { request, path, tried, done } = routed
+    const plan = selectTargets(ctx, request.key, NO_NODES)
+    const unmet = this.#checkQuorumPossible(routed, plan)
     if (unmet !== null) {
       done(unmet)
       return
     }
-    const may = plan.targets.filter((target) => target.home === null || !this.#onlyHomes(request))
-    if (may.some(({ node }) => node === house.id)) {
-      this.#coordinate(passage, plan)
+    const eligible = plan.targets.filter((target) => target.hintFor === null || !this.#excludesFallbacks(request))
+    if (eligible.some(({ node }) => node === ctx.id)) {
+      this.#coordinate(routed, plan)
       return
     }
     const next =
-      path.length + 1 < MOST_HOPS && tried.size < house.options.n
-        ? may.find(({ node }) => !path.includes(node) && !tried.has(node))
+      path.length + 1 < MAX_HOPS && tried.size < ctx.options.n
+        ? eligible.find(({ node }) => !path.includes(node) && !tried.has(node))
         : undefined
-    if (next !== undefined) this.#passOn(passage, next.node)
-    else this.#lastResort(passage)
+    if (next !== undefined) this.#forward(routed, next.node)
+    else this.#coordinateAsFallback(routed)
   }
 
-  #passOn(passage: Passage, to: EndpointId): void {
-    const { body, path, tried, done } = passage
+  #forward(routed: RoutedRequest, to: EndpointId): void {
+    const { body, path, tried, done } = routed
     const { id: _id, ...request } = body
-    this.#forwarding.send(to, request, [...path, this.#house.id], (outcome: Outcome) => {
-      // Whoever declined or refused it may take a late second copy of it in another life.
-      passage.maybe ||= body.type === 'put'
+    this.#forwarder.send(to, request, [...path, this.#ctx.id], (outcome: ForwardOutcome) => {
+      // Even a node that declined the write may execute a delayed duplicate of it after a restart.
+      routed.maybe ||= body.type === 'put'
       if (outcome !== 'declined' && outcome !== 'silent') {
-        done(passage.maybe && 'maybe' in outcome ? { ...outcome, maybe: true } : outcome)
+        done(routed.maybe && 'maybe' in outcome ? { ...outcome, maybe: true } : outcome)
         return
       }
       reached(situations.forwardUnanswered)
       tried.add(to)
-      this.#route(passage)
+      this.#route(routed)
     })
   }
 
-  /** None of those who should takes it: this node stands in itself, if a stand-in may. */
-  #lastResort(passage: Passage): void {
-    const house = this.#house
-    const { request, tried, done } = passage
-    if (request.type === 'put' && this.#onlyHomes(request)) {
-      done(this.#unmet(passage, planFor(house, request.key, tried), []))
+  /** No target accepted the request, so this node coordinates it as a fallback node, if the quorum type allows that. */
+  #coordinateAsFallback(routed: RoutedRequest): void {
+    const ctx = this.#ctx
+    const { request, tried, done } = routed
+    if (request.type === 'put' && this.#excludesFallbacks(request)) {
+      done(this.#quorumFailure(routed, selectTargets(ctx, request.key, tried), []))
       return
     }
     reached(situations.lastResort)
-    const plan = planFor(house, request.key, tried)
-    const unmet = this.#tooFew(passage, plan)
+    const plan = selectTargets(ctx, request.key, tried)
+    const unmet = this.#checkQuorumPossible(routed, plan)
     if (unmet !== null) done(unmet)
-    else this.#coordinate(passage, request.type === 'put' ? withSelf(plan, house) : plan)
+    else this.#coordinate(routed, request.type === 'put' ? withSelf(plan, ctx) : plan)
   }
 
-  #coordinate({ request, maybe, done }: Passage, plan: Plan): void {
-    const house = this.#house
-    const began = house.nowUs
-    const finish: Done = (answer) => {
-      house.admission.served(house.nowUs - began)
-      house.count(COUNTERS[request.type][answer.type])
-      done(maybe && 'maybe' in answer ? { ...answer, maybe: true } : answer)
+  #coordinate({ request, maybe, done }: RoutedRequest, plan: TargetPlan): void {
+    const ctx = this.#ctx
+    const startUs = ctx.nowUs
+    const finish: Done = (result) => {
+      ctx.admission.recordLatency(ctx.nowUs - startUs)
+      ctx.count(COUNTERS[request.type][result.type])
+      done(maybe && 'maybe' in result ? { ...result, maybe: true } : result)
     }
-    if (request.type === 'put') coordinatePut(house, request, plan, finish)
-    else coordinateGet(house, request, plan, finish)
+    if (request.type === 'put') coordinatePut(ctx, request, plan, finish)
+    else coordinateGet(ctx, request, plan, finish)
   }
 
-  /** Refused before anything was stored: too few of those that would count are up. */
-  #tooFew(passage: Passage, plan: Plan): ClientAnswer | null {
-    const { request } = passage
+  /** Returns a failure reply if too few eligible nodes are up, before anything is stored. Otherwise returns null. */
+  #checkQuorumPossible(routed: RoutedRequest, plan: TargetPlan): DynamoReply | null {
+    const { request } = routed
     const needed = request.type === 'put' ? request.terms.w : request.terms.r
-    const counting = plan.targets.filter(({ home }) => home === null || !this.#onlyHomes(request))
-    return counting.length >= needed ? null : this.#unmet(passage, plan, counting)
+    const counting = plan.targets.filter(({ hintFor }) => hintFor === null || !this.#excludesFallbacks(request))
+    return counting.length >= needed ? null : this.#quorumFailure(routed, plan, counting)
   }
 
-  #unmet({ request, maybe }: Passage, plan: Plan, counting: readonly Target[]): ClientAnswer {
+  #quorumFailure({ request, maybe }: RoutedRequest, plan: TargetPlan, counting: readonly QuorumTarget[]): DynamoReply {
     const needed = request.type === 'put' ? request.terms.w : request.terms.r
-    return { type: 'unmet', ...tallyOf(this.#house, counting), needed, missing: plan.absent, maybe }
+    return { type: 'unmet', ...quorumTallyOf(this.#ctx, counting), needed, missing: plan.absent, maybe }
   }
 
-  /** No stand-in counts, or none would keep a write. */
-  #onlyHomes({ type, terms }: Request): boolean {
-    return terms.strict || (type === 'put' && !this.#house.options.hintedHandoff)
+  /** Whether only replicas count: with a strict quorum, or for a write without hinted handoff. */
+  #excludesFallbacks({ type, terms }: ValidRequest): boolean {
+    return terms.strict || (type === 'put' && !this.#ctx.options.hintedHandoff)
   }
 }
 
-const NOBODY: ReadonlySet<EndpointId> = new Set()
+const NO_NODES: ReadonlySet<EndpointId> = new Set()
 
-/** Names of counters, which would be put together anew for each operation. */
-const COUNTERS: Readonly<Record<Request['type'], Readonly<Record<ClientAnswer['type'], string>>>> = {
+/** Counter names, precomputed to avoid building a string per request. */
+const COUNTERS: Readonly<Record<ValidRequest['type'], Readonly<Record<DynamoReply['type'], string>>>> = {
   put: { done: 'put-done', unmet: 'put-unmet', refused: 'put-refused', map: 'put-map', changed: 'put-changed' },
   get: { done: 'get-done', unmet: 'get-unmet', refused: 'get-refused', map: 'get-map', changed: 'get-changed' },
 }
 
-/** Who mints an event keeps it, in the place of the last target: each of the others has a home of its own. */
-function withSelf(plan: Plan, { id, options }: House): Plan {
+/** Replaces the last target with this node, because a coordinator must store the version that it creates. */
+function withSelf(plan: TargetPlan, { id, options }: NodeContext): TargetPlan {
   if (plan.targets.some(({ node }) => node === id)) return plan
-  const [kept, given] = [plan.targets.slice(0, options.n - 1), plan.targets[options.n - 1]]
-  const home = given?.home ?? given?.node ?? plan.absent[0] ?? null
-  const targets: Target[] = [{ node: id, home }, ...kept]
-  return { ...plan, targets, spare: plan.spare.filter((node) => node !== id) }
+  const [kept, displaced] = [plan.targets.slice(0, options.n - 1), plan.targets[options.n - 1]]
+  const hintFor = displaced?.hintFor ?? displaced?.node ?? plan.absent[0] ?? null
+  const targets: QuorumTarget[] = [{ node: id, hintFor }, ...kept]
+  return { ...plan, targets, spares: plan.spares.filter((node) => node !== id) }
 }

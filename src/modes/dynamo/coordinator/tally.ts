@@ -1,11 +1,11 @@
-/** How an operation was met, for the client and the person at it. */
+/** Summarises for the client which nodes counted towards a quorum. */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { Tally } from '../client-protocol.ts'
-import type { House } from '../house.ts'
-import type { Target } from './plan.ts'
+import type { QuorumTally } from '../client-protocol.ts'
+import type { NodeContext } from '../house.ts'
+import type { QuorumTarget } from './plan.ts'
 
-/** `counting`: who counted, in the order they answered. */
-export function tallyOf(house: House, counting: readonly Target[]): Tally {
-  const standIns = counting.flatMap(({ node, home }): [EndpointId, EndpointId][] => (home === null ? [] : [[node, home]]))
-  return { node: house.id, got: counting.length, of: house.options.n, standIns }
+/** `counting` lists the targets that counted, in the order of their replies. */
+export function quorumTallyOf(ctx: NodeContext, counting: readonly QuorumTarget[]): QuorumTally {
+  const fallbacks = counting.flatMap(({ node, hintFor }): [EndpointId, EndpointId][] => (hintFor === null ? [] : [[node, hintFor]]))
+  return { node: ctx.id, got: counting.length, of: ctx.options.n, standIns: fallbacks }
 }

@@ -1,77 +1,77 @@
-/** From a history of joins and leaves to the ring: a pure function, so that whoever has the same history has the same ring. */
+/** Builds the consistent-hashing ring from a membership history. The function is pure, so equal histories give equal rings. */
 import { assert } from '../../../machine/assert.ts'
 import type { EndpointId } from '../../../machine/contract.ts'
-import { positionOf, RING_SIZE } from '../../position.ts'
+import { RING_SIZE, ringPositionOf } from '../../position.ts'
 import type { DynamoOptions } from '../settings.ts'
 import { assignPartitions } from './assign.ts'
-import { digestOf, membersOf } from './history.ts'
-import { walkFrom } from './preference.ts'
-import type { Change, Ring } from './ring.ts'
+import { historyDigestOf, ringMembersOf } from './history.ts'
+import { preferenceListFrom } from './preference.ts'
+import type { Ring, RingChange } from './ring.ts'
 
 export type RingOptions = Pick<DynamoOptions, 'strategy' | 'partitions' | 'tokens' | 'n' | 'racks'>
 
-export interface BuildOptions {
-  /** False is the bug same-node-replicas: the homes of a partition may be one node, more than once. */
+export interface RingBuildOptions {
+  /** Whether a preference list skips nodes that it already contains. Only the known-bad variant `same-node-replicas` sets this to false. */
   readonly distinct: boolean
 }
 
-/** The ring with its geometry, for screens and measurements. */
-export interface WholeRing extends Ring {
-  /** The part of the ring that this partition is, 0 to 1. */
+/** A ring together with its geometry, for transfers, screens and measurements. */
+export interface PartitionedRing extends Ring {
+  /** Returns the fraction of the ring that the partition covers. */
   widthOf(partition: number): number
-  /** A position of the ring, 0 to RING_SIZE, to the partition it lies in. */
+  /** Returns the partition that contains a position between 0 and RING_SIZE. */
   partitionAt(position: number): number
-  /** The last position of the partition, its own; the next one begins after it. */
+  /** Returns the last position of the partition, inclusive. */
   endOf(partition: number): number
-  /** Whose token the partition begins its walk with; null in an empty ring. */
+  /** Returns the first node of the partition's preference list, or null if the ring is empty. */
   ownerOf(partition: number): EndpointId | null
-  /** How many tokens everybody has to know: the price of the map. */
-  readonly metadata: number
+  /** Total number of tokens, as a measure of the membership metadata that each node must hold. */
+  readonly tokenCount: number
 }
 
 interface Token {
   readonly node: EndpointId
   readonly position: number
-  /** `n3.7`, the seventh of n3. */
+  /** The token's name: `n3.7` is the seventh token of n3. */
   readonly name: string
 }
 
-export function buildRing(history: readonly Change[], options: RingOptions, { distinct }: BuildOptions): WholeRing {
-  const members = membersOf(history)
-  const cut = cutOf(history, members, options)
+export function buildRing(history: readonly RingChange[], options: RingOptions, { distinct }: RingBuildOptions): PartitionedRing {
+  const members = ringMembersOf(history)
+  const partitioning = partitioningOf(history, members, options)
   const { n, racks } = options
-  const walk = { slots: cut.slots, members, n, racks, distinct }
-  // Homes are asked for of every partition, those after them of few.
-  const listed = (most: number) => {
+  const walk = { slots: partitioning.slots, members, n, racks, distinct }
+  // Replica lists are needed for every partition and full preference lists for few, so they are cached separately.
+  const cachedLists = (max: number) => {
     const lists = new Map<number, readonly EndpointId[]>()
     return (partition: number): readonly EndpointId[] => {
-      const known = lists.get(partition)
-      if (known !== undefined) return known
-      assert(Number.isInteger(partition) && partition >= 0 && partition < cut.partitions, 'a partition is one of the ring')
-      const list = members.length === 0 ? [] : walkFrom(walk, cut.firstSlot(partition), most).slice(0, most)
+      const cached = lists.get(partition)
+      if (cached !== undefined) return cached
+      assert(Number.isInteger(partition) && partition >= 0 && partition < partitioning.partitions, 'a partition is one of the ring')
+      const list = members.length === 0 ? [] : preferenceListFrom(walk, partitioning.firstSlot(partition), max).slice(0, max)
       lists.set(partition, list)
       return list
     }
   }
-  const [homes, preference] = [listed(Math.min(n, members.length)), listed(members.length)]
+  const [replicas, preference] = [cachedLists(Math.min(n, members.length)), cachedLists(members.length)]
   return {
     members,
-    partitions: cut.partitions,
-    metadata: cut.slots.length,
-    digest: digestOf(history),
-    partitionOf: remembering((key) => cut.partitionAt(positionOf(key))),
-    preference,
-    homes,
-    ownerOf: (partition) => homes(partition)[0] ?? null,
-    nameOf: cut.nameOf,
-    partitionAt: cut.partitionAt,
-    endOf: cut.endOf,
-    widthOf: cut.widthOf,
+    partitions: partitioning.partitions,
+    tokenCount: partitioning.slots.length,
+    digest: historyDigestOf(history),
+    partitionOf: memoize((key) => partitioning.partitionAt(ringPositionOf(key))),
+    preferenceListOf: preference,
+    replicasOf: replicas,
+    ownerOf: (partition) => replicas(partition)[0] ?? null,
+    nameOf: partitioning.nameOf,
+    partitionAt: partitioning.partitionAt,
+    endOf: partitioning.endOf,
+    widthOf: partitioning.widthOf,
   }
 }
 
-/** How a strategy cuts the ring, and at which token the walk from a partition begins. */
-interface Cut {
+/** A strategy's partition boundaries, and the token at which each partition's preference list starts. */
+interface Partitioning {
   readonly partitions: number
   readonly slots: readonly EndpointId[]
   firstSlot(partition: number): number
@@ -81,40 +81,44 @@ interface Cut {
   widthOf(partition: number): number
 }
 
-function cutOf(history: readonly Change[], members: readonly EndpointId[], { strategy, partitions, tokens }: RingOptions): Cut {
+function partitioningOf(
+  history: readonly RingChange[],
+  members: readonly EndpointId[],
+  { strategy, partitions, tokens }: RingOptions,
+): Partitioning {
   switch (strategy) {
     case 1:
-      return cutAtTokens(tokensOf(members, tokens))
+      return partitionAtTokens(tokensOf(members, tokens))
     case 2: {
       const placed = tokensOf(members, tokens)
       const positions = placed.map(({ position }) => position)
-      const even = cutEvenly(partitions)
-      return { ...even, slots: placed.map(({ node }) => node), firstSlot: (partition) => firstFrom(positions, even.endOf(partition)) }
+      const even = partitionEvenly(partitions)
+      return { ...even, slots: placed.map(({ node }) => node), firstSlot: (partition) => successorIndex(positions, even.endOf(partition)) }
     }
     case 3:
-      return { ...cutEvenly(partitions), slots: assignPartitions(history, partitions), firstSlot: (partition) => partition }
+      return { ...partitionEvenly(partitions), slots: assignPartitions(history, partitions), firstSlot: (partition) => partition }
   }
 }
 
-/** Strategy 1: T random tokens a node; a partition is what lies between two tokens, (A, B], and B is its first home. */
-function cutAtTokens(placed: readonly Token[]): Cut {
+/** Strategy 1: T random tokens per node. A partition is the range (A, B] between two tokens, and B's node is its first replica. */
+function partitionAtTokens(placed: readonly Token[]): Partitioning {
   const positions = placed.map(({ position }) => position)
   const before = (partition: number): number => (partition + placed.length - 1) % placed.length
   const endOf = (partition: number): number => positions[partition] ?? RING_SIZE - 1
   return {
-    // A ring without a token is one part that nobody keeps.
+    // A ring without tokens has one partition with no replicas.
     partitions: Math.max(1, placed.length),
     slots: placed.map(({ node }) => node),
     firstSlot: (partition) => partition,
-    partitionAt: (position) => firstFrom(positions, position),
+    partitionAt: (position) => successorIndex(positions, position),
     nameOf: (partition) => `${placed[before(partition)]?.name ?? '0'}-${placed[partition]?.name ?? '0'}`,
     endOf,
     widthOf: (partition) => (placed.length < 2 ? 1 : ((endOf(partition) - endOf(before(partition)) + RING_SIZE) % RING_SIZE) / RING_SIZE),
   }
 }
 
-/** Strategies 2 and 3: Q parts of equal size, whoever is there. */
-function cutEvenly(partitions: number): Omit<Cut, 'slots' | 'firstSlot'> {
+/** Strategies 2 and 3: Q partitions of equal size, independent of the members. */
+function partitionEvenly(partitions: number): Omit<Partitioning, 'slots' | 'firstSlot'> {
   return {
     partitions,
     partitionAt: (position) => (position === 0 ? partitions : Math.ceil((position / RING_SIZE) * partitions)) - 1,
@@ -124,16 +128,16 @@ function cutEvenly(partitions: number): Omit<Cut, 'slots' | 'firstSlot'> {
   }
 }
 
-/** In ring order. Where they lie follows from the node's name alone: nobody has to tell. */
+/** Returns all tokens in ring order. Their positions are hashes of the node's name, so they need not be gossiped. */
 function tokensOf(members: readonly EndpointId[], tokens: number): readonly Token[] {
   const placed = members.flatMap((node) =>
-    Array.from({ length: tokens }, (_, i): Token => ({ node, position: positionOf(`${node}/${i + 1}`), name: `${node}.${i + 1}` })),
+    Array.from({ length: tokens }, (_, i): Token => ({ node, position: ringPositionOf(`${node}/${i + 1}`), name: `${node}.${i + 1}` })),
   )
   return placed.sort((a, b) => a.position - b.position || (a.name < b.name ? -1 : 1))
 }
 
-/** The first of the ascending positions that is not before this one; after the last comes the first. */
-function firstFrom(positions: readonly number[], position: number): number {
+/** Binary search for the first of the sorted positions at or after `position`, wrapping around to 0. */
+function successorIndex(positions: readonly number[], position: number): number {
   let [low, high] = [0, positions.length]
   while (low < high) {
     const middle = (low + high) >> 1
@@ -143,18 +147,17 @@ function firstFrom(positions: readonly number[], position: number): number {
   return low === positions.length ? 0 : low
 }
 
-/** Keys remembered before the older half is let go. */
-const REMEMBERED = 8_192
+const CACHE_GENERATION_SIZE = 8_192
 
-/** Hashing a key costs a few microseconds, and each operation asks several times. Two halves: the older goes when the newer is full. */
-function remembering(find: (key: string) => number): (key: string) => number {
+/** Caches key lookups in two generations, because hashing a key takes a few microseconds and each request needs it several times. */
+function memoize(find: (key: string) => number): (key: string) => number {
   let newer = new Map<string, number>()
   let older = new Map<string, number>()
   return (key) => {
-    const known = newer.get(key)
-    if (known !== undefined) return known
+    const cached = newer.get(key)
+    if (cached !== undefined) return cached
     const found = older.get(key) ?? find(key)
-    if (newer.size >= REMEMBERED) [older, newer] = [newer, new Map()]
+    if (newer.size >= CACHE_GENERATION_SIZE) [older, newer] = [newer, new Map()]
     newer.set(key, found)
     return found
   }

@@ -1,32 +1,32 @@
-/** How evenly a ring spreads its load, and what that costs: the two axes of Figure 8 (§6.2). */
+/** Load-balancing efficiency and metadata size of a ring: the two axes of Figure 8 in the Dynamo paper (§6.2). */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { WholeRing } from './build.ts'
+import type { PartitionedRing } from './build.ts'
 
-export interface Balance {
-  /** Mean over maximum of the nodes' loads, all N replicas counted: 1 is even. */
+export interface RingBalance {
+  /** Mean load divided by maximum load, counting all N replicas. A perfectly even ring has 1. */
   readonly efficiency: number
-  /** Maximum over mean. */
+  /** Maximum load divided by mean load. */
   readonly worst: number
-  /** Tokens that everybody has to know. */
-  readonly metadata: number
+  /** Total number of tokens that each node must know. */
+  readonly tokenCount: number
 }
 
-/** Which part of all copies each member keeps, in the order of the members; all together 1. Keys count as spread evenly over the ring. */
-export function loadsOf(ring: WholeRing): ReadonlyMap<EndpointId, number> {
+/** Returns each member's fraction of all copies, assuming that keys are uniformly distributed. */
+export function loadsOf(ring: PartitionedRing): ReadonlyMap<EndpointId, number> {
   const loads = new Map<EndpointId, number>(ring.members.map((node) => [node, 0]))
-  let all = 0
+  let total = 0
   for (let partition = 0; partition < ring.partitions; partition++) {
     const width = ring.widthOf(partition)
-    for (const node of ring.homes(partition)) {
+    for (const node of ring.replicasOf(partition)) {
       loads.set(node, (loads.get(node) ?? 0) + width)
-      all += width
+      total += width
     }
   }
-  return all === 0 ? loads : new Map([...loads].map(([node, load]) => [node, load / all]))
+  return total === 0 ? loads : new Map([...loads].map(([node, load]) => [node, load / total]))
 }
 
-export function balanceOf(ring: WholeRing): Balance {
-  const most = Math.max(0, ...loadsOf(ring).values())
+export function balanceOf(ring: PartitionedRing): RingBalance {
+  const max = Math.max(0, ...loadsOf(ring).values())
   const mean = 1 / Math.max(1, ring.members.length)
-  return { efficiency: most === 0 ? 1 : mean / most, worst: most / mean, metadata: ring.metadata }
+  return { efficiency: max === 0 ? 1 : mean / max, worst: max / mean, tokenCount: ring.tokenCount }
 }

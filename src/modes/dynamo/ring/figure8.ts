@@ -1,15 +1,17 @@
-/** The paper's Figure 8 (§6.2), measured again on the rings of this store: how evenly each strategy spreads, for how much metadata. */
+/**
+ * Reproduces Figure 8 of the Dynamo paper (§6.2): the load-balancing efficiency of each partitioning strategy against its metadata size.
+ */
 import type { EndpointId } from '../../../machine/contract.ts'
 import { buildRing, type RingOptions } from './build.ts'
 import { balanceOf } from './efficiency.ts'
-import type { Change } from './ring.ts'
+import type { RingChange } from './ring.ts'
 
-/** As the figure has it: 30 nodes, N = 3; strategy 2 cuts 1,000 parts. */
+/** The figure's setup: 30 nodes and N = 3. Strategy 2 uses 1,000 partitions. */
 export const FIGURE_NODES = 30
 const N = 3
-const PARTS_OF_2 = 1_000
+const STRATEGY_2_PARTITIONS = 1_000
 
-/** Read off the figure: tokens that everybody has to know, and the efficiency of strategies 1, 2 and 3. */
+/** Values read from the paper's figure: the total token count, and the efficiency of strategies 1, 2 and 3. */
 export const FIGURE_8: readonly (readonly [tokens: number, efficiency: readonly [number, number, number]])[] = [
   [60, [0.52, 0.53, 0.86]],
   [120, [0.61, 0.61, 0.87]],
@@ -23,24 +25,24 @@ export const FIGURE_8: readonly (readonly [tokens: number, efficiency: readonly 
   [30_720, [0.96, 0.84, 0.99]],
 ]
 
-/** Of the rings that are built for a point of the figure: the fewer tokens there are, the more chance decides. */
-export function efficiencies(strategy: 1 | 2 | 3, tokens: number): readonly number[] {
-  const many = Math.max(strategy === 2 ? 4 : 1, Math.min(20, Math.ceil(1_200 / tokens)))
+/** Returns the efficiencies of several rings for one data point. Fewer tokens give more variance, and so get more trials. */
+export function sampleEfficiencies(strategy: 1 | 2 | 3, tokens: number): readonly number[] {
+  const trials = Math.max(strategy === 2 ? 4 : 1, Math.min(20, Math.ceil(1_200 / tokens)))
   const options: RingOptions = {
     strategy,
     tokens: tokens / FIGURE_NODES,
-    partitions: strategy === 2 ? PARTS_OF_2 : tokens,
+    partitions: strategy === 2 ? STRATEGY_2_PARTITIONS : tokens,
     n: N,
     racks: new Map<EndpointId, string>(),
   }
   return Array.from(
-    { length: many },
-    (_, trial) => balanceOf(buildRing(founders(1 + trial * FIGURE_NODES), options, { distinct: true })).efficiency,
+    { length: trials },
+    (_, trial) => balanceOf(buildRing(initialHistory(1 + trial * FIGURE_NODES), options, { distinct: true })).efficiency,
   )
 }
 
-function founders(first: number): readonly Change[] {
-  return Array.from({ length: FIGURE_NODES }, (_, i): Change => {
+function initialHistory(first: number): readonly RingChange[] {
+  return Array.from({ length: FIGURE_NODES }, (_, i): RingChange => {
     const node = `n${first + i}`
     return { kind: 'join', node, at: 0, by: node }
   })

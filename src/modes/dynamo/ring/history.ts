@@ -1,17 +1,20 @@
-/** Membership as a set of changes (§4.8.1): however they arrived, they are read in one order, so that all who have the same see the same. */
+/**
+ * Queries on a membership history, which is a set of changes (Dynamo §4.8.1). Changes are applied in one canonical order, so the order of
+ * their arrival does not matter.
+ */
 import type { EndpointId } from '../../../machine/contract.ts'
-import { byNumber } from '../../../machine/ids.ts'
+import { compareIds } from '../../../machine/ids.ts'
 import { fingerprint } from '../../position.ts'
-import type { Change } from './ring.ts'
+import type { RingChange } from './ring.ts'
 
-/** Each change once, in the order in which it counts: by time, then node, kind and author. */
-export function inOrder(history: readonly Change[]): readonly Change[] {
+/** Removes duplicates, and sorts the changes by Lamport time, node, kind and author. */
+export function sortChanges(history: readonly RingChange[]): readonly RingChange[] {
   const sorted = [...history].sort(
     (a, b) => a.at - b.at || compareText(a.node, b.node) || compareText(a.kind, b.kind) || compareText(a.by, b.by),
   )
   return sorted.filter((change, i) => {
     const before = sorted[i - 1]
-    return before === undefined || before.at !== change.at || nameOf(before) !== nameOf(change)
+    return before === undefined || before.at !== change.at || changeKeyOf(before) !== changeKeyOf(change)
   })
 }
 
@@ -19,66 +22,68 @@ function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-function nameOf({ kind, node, at, by }: Change): string {
+function changeKeyOf({ kind, node, at, by }: RingChange): string {
   return JSON.stringify([at, node, kind, by])
 }
 
-/** Whose last change is a join, in the order of their numbers. */
-export function membersOf(history: readonly Change[]): readonly EndpointId[] {
-  const last = new Map<EndpointId, Change>()
-  for (const change of inOrder(history)) last.set(change.node, change)
+/** Returns the nodes whose last change is a join, sorted by number. */
+export function ringMembersOf(history: readonly RingChange[]): readonly EndpointId[] {
+  const last = new Map<EndpointId, RingChange>()
+  for (const change of sortChanges(history)) last.set(change.node, change)
   return [...last.values()]
     .filter(({ kind }) => kind === 'join')
     .map(({ node }) => node)
-    .sort(byNumber)
+    .sort(compareIds)
 }
 
 /**
- * Whom others removed, and who is not back since. They never handed over what they kept, and a delete that they missed may have been
- * reaped since: what they still have must not come back. So removing a node by force is like losing its disk, and an acknowledged write
- * that it alone held goes with it.
+ * Returns the nodes that were removed by force and have not rejoined. Their data must not return, because they may have missed a delete
+ * whose tombstone has been purged. A forced removal is therefore like a disk loss: a write that only that node held is lost.
  */
-export function removedFrom(history: readonly Change[]): ReadonlySet<EndpointId> {
+export function removedNodesOf(history: readonly RingChange[]): ReadonlySet<EndpointId> {
   const removed = new Set<EndpointId>()
-  for (const { kind, node, by } of inOrder(history)) {
+  for (const { kind, node, by } of sortChanges(history)) {
     if (kind === 'join') removed.delete(node)
     else if (by !== node) removed.add(node)
   }
   return removed
 }
 
-/** Of a ring that all have left at once: who went last, and so has to stay. Null while there are members. */
-export function lastToLeave(history: readonly Change[]): EndpointId | null {
-  if (membersOf(history).length > 0) return null
-  return inOrder(history).findLast(({ kind, node, by }) => kind === 'leave' && by === node)?.node ?? null
+/** If all members have left concurrently, returns the last one to leave, which has to rejoin. Returns null while the ring has members. */
+export function lastToLeave(history: readonly RingChange[]): EndpointId | null {
+  if (ringMembersOf(history).length > 0) return null
+  return sortChanges(history).findLast(({ kind, node, by }) => kind === 'leave' && by === node)?.node ?? null
 }
 
-/** Whether nobody can have had a map between these two: one change came, and it was made after all the others. */
-export function isOneStep(before: readonly Change[], now: readonly Change[]): boolean {
-  const latest = (history: readonly Change[]): number => history.reduce((most, { at }) => Math.max(most, at), 0)
+/** Whether no node can have had a history between these two: exactly one change was added, and it is later than all others. */
+export function isDirectSuccessor(before: readonly RingChange[], now: readonly RingChange[]): boolean {
+  const latest = (history: readonly RingChange[]): number => history.reduce((max, { at }) => Math.max(max, at), 0)
   return now.length === before.length + 1 && latest(now) > latest(before)
 }
 
-/** Equal for equal sets of changes. */
-export function digestOf(history: readonly Change[]): string {
-  return fingerprint(inOrder(history).map(nameOf).join('\n'))
+/** Returns a hash that is equal for equal sets of changes. */
+export function historyDigestOf(history: readonly RingChange[]): string {
+  return fingerprint(sortChanges(history).map(changeKeyOf).join('\n'))
 }
 
-/** The history as one line: `n1` a founder, `+n6.4.n2` joined at time 4 by n2, `-n4.7.n1` left. A founder that another recorded stands in full. */
-export function showHistory(history: readonly Change[]): string {
-  return inOrder(history)
+/**
+ * Formats a history as one line. `n1` is an initial member, `+n6.4.n2` a join at time 4 recorded by n2, and `-n4.7.n1` a leave. An initial
+ * join recorded by another node takes the long form.
+ */
+export function formatMembershipHistory(history: readonly RingChange[]): string {
+  return sortChanges(history)
     .map(({ kind, node, at, by }) =>
       kind === 'join' && at === 0 && by === node ? node : `${kind === 'join' ? '+' : '-'}${node}.${at}.${by}`,
     )
     .join(' ')
 }
 
-/** What is no change is left out: the text comes from elsewhere. */
-export function readHistory(text: string): readonly Change[] {
-  const changes = text.split(' ').flatMap((word): Change[] => {
+/** Parses the output of `formatMembershipHistory`, skipping malformed entries. */
+export function parseMembershipHistory(text: string): readonly RingChange[] {
+  const changes = text.split(' ').flatMap((word): RingChange[] => {
     const [, sign, node, at, by] = /^([+-]?)([a-z]\d+)(?:\.(\d+)\.([a-z]\d+))?$/.exec(word) ?? []
     if (node === undefined || (sign === '') !== (at === undefined)) return []
     return [{ kind: sign === '-' ? 'leave' : 'join', node, at: Number(at ?? 0), by: by ?? node }]
   })
-  return inOrder(changes)
+  return sortChanges(changes)
 }

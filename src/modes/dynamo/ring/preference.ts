@@ -1,52 +1,53 @@
-/** The order in which nodes keep a partition (§4.3): clockwise from its place, skipping those already listed. */
+/** Builds a partition's preference list (Dynamo §4.3) by walking the ring clockwise and skipping nodes that are already listed. */
 import type { EndpointId } from '../../../machine/contract.ts'
 
-export interface Walk {
-  /** Whose tokens lie around the ring, in ring order. */
+export interface RingWalk {
+  /** The node of each token, in ring order. */
   readonly slots: readonly EndpointId[]
   readonly members: readonly EndpointId[]
   readonly n: number
-  /** Node to rack; a node without one is a rack of its own. */
+  /** The rack of each node. A node without an entry counts as a rack of its own. */
   readonly racks: ReadonlyMap<EndpointId, string>
-  /** False is the bug: a node listed already is listed again. */
+  /** Whether to skip nodes that are already listed. Only a known-bad variant sets this to false. */
   readonly distinct: boolean
 }
 
-/** All members, each once, from this slot on. Those without a token come last. `most`: no more of them are wanted. */
-export function walkFrom(walk: Walk, first: number, most = walk.members.length): readonly EndpointId[] {
-  // Racks may bring somebody forward from far behind.
-  const met = walk.racks.size === 0 ? clockwise(walk, first, most) : spread(clockwise(walk, first, walk.members.length), walk.racks)
-  if (walk.distinct) return met
+/** Returns the distinct members clockwise from slot `first`, with those that have no token last. The walk may stop after `max` nodes. */
+export function preferenceListFrom(walk: RingWalk, first: number, max = walk.members.length): readonly EndpointId[] {
+  // Rack awareness can move a node forward from anywhere in the list, so it needs the full walk.
+  const visited =
+    walk.racks.size === 0 ? clockwise(walk, first, max) : spreadAcrossRacks(clockwise(walk, first, walk.members.length), walk.racks)
+  if (walk.distinct) return visited
   const repeated = Array.from({ length: Math.min(walk.n, walk.slots.length) }, (_, i) => slotAt(walk.slots, first + i))
-  return [...repeated, ...met.filter((node) => !repeated.includes(node))]
+  return [...repeated, ...visited.filter((node) => !repeated.includes(node))]
 }
 
-function clockwise({ slots, members }: Walk, first: number, most: number): readonly EndpointId[] {
-  const met = new Set<EndpointId>()
-  for (let i = 0; i < slots.length && met.size < most; i++) met.add(slotAt(slots, first + i))
-  for (const node of members) if (met.size < most) met.add(node)
-  return [...met]
+function clockwise({ slots, members }: RingWalk, first: number, max: number): readonly EndpointId[] {
+  const visited = new Set<EndpointId>()
+  for (let i = 0; i < slots.length && visited.size < max; i++) visited.add(slotAt(slots, first + i))
+  for (const node of members) if (visited.size < max) visited.add(node)
+  return [...visited]
 }
 
 function slotAt(slots: readonly EndpointId[], at: number): EndpointId {
   return slots[at % slots.length] ?? ''
 }
 
-/** Round by round, each taking from every rack the first that is left: as many racks among the first N as there are. */
-function spread(nodes: readonly EndpointId[], racks: ReadonlyMap<EndpointId, string>): readonly EndpointId[] {
+/** Reorders the nodes in rounds that take one node from each rack, so that the first N span as many racks as possible. */
+function spreadAcrossRacks(nodes: readonly EndpointId[], racks: ReadonlyMap<EndpointId, string>): readonly EndpointId[] {
   if (racks.size === 0) return nodes
   const listed: EndpointId[] = []
-  let left = nodes
-  while (left.length > 0) {
+  let remaining = nodes
+  while (remaining.length > 0) {
     const used = new Set<string>()
-    const passed: EndpointId[] = []
-    for (const node of left) {
+    const deferred: EndpointId[] = []
+    for (const node of remaining) {
       const rack = racks.get(node) ?? `alone ${node}`
-      if (used.has(rack)) passed.push(node)
+      if (used.has(rack)) deferred.push(node)
       else listed.push(node)
       used.add(rack)
     }
-    left = passed
+    remaining = deferred
   }
   return listed
 }

@@ -1,27 +1,29 @@
-/** Who keeps what: the ring as one node sees it. Equal histories give equal rings, on every node and client. */
+/** The types of the consistent-hashing ring and of membership changes. Equal histories give equal rings on every node and client. */
 import type { EndpointId } from '../../../machine/contract.ts'
 
-/** A node came or went, by explicit command only (§4.8.1). A history is a set of changes; histories are reconciled by union. */
-export interface Change {
+/** A join or a leave, which only an explicit command causes (Dynamo §4.8.1). */
+export interface RingChange {
   readonly kind: 'join' | 'leave'
   readonly node: EndpointId
-  /** Lamport time: greater than all that its author knew. Founders have 0. */
+  /** The Lamport time of the change, greater than that of any change its author knew. Initial members have 0. */
   readonly at: number
-  /** Who recorded it. */
+  /** The node that recorded the change. */
   readonly by: EndpointId
 }
 
 export interface Ring {
-  /** In order of their numbers. */
+  /** The members, sorted by node number. */
   readonly members: readonly EndpointId[]
-  /** How many parts the ring has: fixed in strategies 2 and 3, nodes × tokens in strategy 1. */
+  /** Number of partitions: fixed in strategies 2 and 3, nodes × tokens in strategy 1. */
   readonly partitions: number
   partitionOf(key: string): number
-  /** All members in ring order from this partition, each once, racks spread first: the first N are its homes, the others stand in. */
-  preference(partition: number): readonly EndpointId[]
-  homes(partition: number): readonly EndpointId[]
-  /** A stable name of the partition, the same in every ring that has it. */
+  /**
+   * Returns all members in ring order from this partition, spread across racks. The first N are its replicas, the rest are fallback nodes.
+   */
+  preferenceListOf(partition: number): readonly EndpointId[]
+  replicasOf(partition: number): readonly EndpointId[]
+  /** Returns the partition's stable name, which is the same in every ring that has this partition. */
   nameOf(partition: number): string
-  /** Equal for equal histories. */
+  /** A hash of the membership history that the ring was built from. */
   digest: string
 }

@@ -1,27 +1,31 @@
 /**
- * A dotted clock gains an actor with each life of a node, and for ever; what no reader takes any more would be the end of the key. So
- * the oldest lives go, by their names alone: all replicas forget the same. What they had replaced may come back as a sibling, no more.
+ * Bounds the size of a dotted version vector. It gains an actor with every node incarnation, and a clock too large to parse would make the
+ * key unreadable. The oldest incarnations are pruned by id alone, so all replicas prune alike. At worst, a superseded version returns as a
+ * sibling.
  */
 
-import type { Causality, Version } from '../versions.ts'
-import { byActor, clockOf } from './causality.ts'
+import type { CausalContext, ValueVersion } from '../versions.ts'
+import { byActor, toVectorClock } from './causality.ts'
 
-/** Readers take a few more (shape.ts): a client's context may hold one that is new. */
-export const MOST_ACTORS = 1_000
+/** The limit in version-parsers.ts is slightly higher, because a client's context may add a new actor. */
+export const MAX_ACTORS = 1_000
 
-export function bounded(seen: Causality, versions: readonly Version[]): Causality {
+export function pruneOldActors(seen: CausalContext, versions: readonly ValueVersion[]): CausalContext {
   const actors = Object.keys(seen.clock)
-  if (actors.length <= MOST_ACTORS) return seen
+  if (actors.length <= MAX_ACTORS) return seen
   const needed = new Set(versions.map(({ dot }) => dot.actor))
   const others = actors.filter((actor) => !needed.has(actor)).sort(newestFirst)
-  const gone = new Set(others.slice(Math.max(0, MOST_ACTORS - needed.size)))
+  const pruned = new Set(others.slice(Math.max(0, MAX_ACTORS - needed.size)))
   return {
-    clock: clockOf(Object.entries(seen.clock).filter(([actor]) => !gone.has(actor))),
-    dots: seen.dots.filter(({ actor }) => !gone.has(actor)),
+    clock: toVectorClock(Object.entries(seen.clock).filter(([actor]) => !pruned.has(actor))),
+    dots: seen.dots.filter(({ actor }) => !pruned.has(actor)),
   }
 }
 
 function newestFirst(a: string, b: string): number {
-  const [[, life = 1, generation = 0], [, otherLife = 1, otherGeneration = 0]] = [a.split('.').map(Number), b.split('.').map(Number)]
-  return otherLife - life || otherGeneration - generation || byActor(a, b)
+  const [[, incarnation = 1, generation = 0], [, otherIncarnation = 1, otherGeneration = 0]] = [
+    a.split('.').map(Number),
+    b.split('.').map(Number),
+  ]
+  return otherIncarnation - incarnation || otherGeneration - generation || byActor(a, b)
 }

@@ -1,9 +1,9 @@
 /**
- * Clocks that keep at most so many entries (§4.4). A clock here carries no times, so the actors with the fewest events go first, by
- * name at a tie: the greatest entries of a union are the same whatever the order of its parts, so that all replicas cut alike.
+ * Vector clock truncation (Dynamo §4.4). These clocks have no timestamps, so the entries with the smallest counters are dropped, with ties
+ * broken by actor id. That rule is independent of merge order, so all replicas truncate alike.
  */
-import type { Causality, Clock, Dot } from '../versions.ts'
-import { at, byActor, clockOf, lastOf, normal } from './causality.ts'
+import type { CausalContext, Dot, VectorClock } from '../versions.ts'
+import { byActor, counterOf, lastCounterOf, normalizeContext, toVectorClock } from './causality.ts'
 
 type Entry = readonly [actor: string, n: number]
 
@@ -11,44 +11,44 @@ function greatestFirst([a, n]: Entry, [b, m]: Entry): number {
   return m - n || byActor(b, a)
 }
 
-/** The greatest entries. */
-export function cut(clock: Clock, cap: number): Clock {
+/** Keeps the `cap` entries with the largest counters. */
+export function truncateClock(clock: VectorClock, cap: number): VectorClock {
   const entries = Object.entries(clock)
-  return entries.length <= cap ? clock : clockOf(entries.sort(greatestFirst).slice(0, cap))
+  return entries.length <= cap ? clock : toVectorClock(entries.sort(greatestFirst).slice(0, cap))
 }
 
-/** The same for a set: the dots of actors that were cut go with them. */
-export function cutSet({ clock, dots }: Causality, cap: number): Causality {
-  const kept = cut(clock, cap)
-  const least = leastOf(kept, cap)
-  if (kept === clock && (least === 0 || dots.length === 0)) return { clock, dots }
-  return normal(
+/** Truncates a context's clock, and drops the dots of the removed actors with it. */
+export function truncateContext({ clock, dots }: CausalContext, cap: number): CausalContext {
+  const kept = truncateClock(clock, cap)
+  const floor = truncationFloorOf(kept, cap)
+  if (kept === clock && (floor === 0 || dots.length === 0)) return { clock, dots }
+  return normalizeContext(
     new Map(Object.entries(kept)),
-    dots.filter(({ actor, n }) => n > least || at(kept, actor) > 0),
+    dots.filter(({ actor, n }) => n > floor || counterOf(kept, actor) > 0),
   )
 }
 
-/** Known bad: room is made for others before the actor's own entry. */
-export function cutOwn(clock: Clock, actor: string, cap: number): Clock {
+/** For the known-bad variant `prune-own-dot`: drops the writing actor's own entry first. */
+export function truncateOwnEntry(clock: VectorClock, actor: string, cap: number): VectorClock {
   const others = Object.entries(clock).filter(([other]) => other !== actor)
-  return others.length < cap ? clock : cut(clockOf(others), cap)
+  return others.length < cap ? clock : truncateClock(toVectorClock(others), cap)
 }
 
 /**
- * The number of the actor's next event: one that it never had. An actor that was cut had no more events than the least that stayed,
- * and the least only grows; numbers in between are skipped. So the new entry is never the next one cut.
+ * Returns a counter that the actor has never used. A truncated actor's counter was at most the smallest remaining one, which only grows, so
+ * it is safe to continue above that. The new entry is then never the next to be dropped.
  */
-export function nextNumber(seen: Causality, actor: string, cap: number): number {
-  return Math.max(lastOf(seen, actor), leastOf(seen.clock, cap)) + 1
+export function nextCounter(seen: CausalContext, actor: string, cap: number): number {
+  return Math.max(lastCounterOf(seen, actor), truncationFloorOf(seen.clock, cap)) + 1
 }
 
-/** Whether an event that the clock lacks was there and made room: only where the next number is beyond it too. Else it was never there. */
-export function mayBeCut({ clock }: Causality, { n }: Dot, cap: number): boolean {
-  return leastOf(clock, cap) >= n
+/** Whether a dot that the clock lacks may have been truncated. If its counter is above the floor, the clock never had it. */
+export function mayBeTruncated({ clock }: CausalContext, { n }: Dot, cap: number): boolean {
+  return truncationFloorOf(clock, cap) >= n
 }
 
-/** The least entry of a full clock; 0 while there is room. */
-export function leastOf(clock: Clock, cap: number): number {
+/** Returns the smallest counter of a full clock, or 0 if the clock is not full. */
+export function truncationFloorOf(clock: VectorClock, cap: number): number {
   const numbers = Object.values(clock)
   return numbers.length < cap ? 0 : Math.min(...numbers)
 }

@@ -1,67 +1,82 @@
 /**
- * The paper's clock per version (§4.4): a counter for each node that coordinated. Its hole is left open: the coordinator counts on
- * from the highest it knows, so of two writes with one context through one node the second's clock covers the first, which neither
- * client meant.
+ * The Dynamo paper's scheme (§4.4): one vector clock per version, with a counter per coordinator. Its known flaw is kept on purpose: if two
+ * concurrent writes with the same context use one coordinator, the second clock dominates the first, and that write is lost.
  */
-import type { Causality, Clock, Copy, Version, Versioning, Write } from '../versions.ts'
-import { cut, cutOwn, cutSet, leastOf, nextNumber } from './capped.ts'
-import { at, NOTHING, raise, union } from './causality.ts'
-import { digest, EMPTY, inOrder, type MakeVersioning, madeBefore, sameVersion, type VersioningOptions, withoutEquals } from './copy.ts'
+import type { CausalContext, KeyCopy, ValueVersion, VectorClock, VersionedWrite, Versioning } from '../versions.ts'
+import { nextCounter, truncateClock, truncateContext, truncateOwnEntry, truncationFloorOf } from './capped.ts'
+import { advanceTo, counterOf, NO_EVENTS, unionContexts } from './causality.ts'
+import {
+  digestCopy,
+  dropEqualVersions,
+  EMPTY_COPY,
+  findVersionOfWrite,
+  isSameVersion,
+  sortVersions,
+  type VersioningFactory,
+  type VersioningOptions,
+} from './copy.ts'
 
-export const classic: MakeVersioning = (options): Versioning => ({
-  empty: EMPTY,
+export const classicVectorClocks: VersioningFactory = (options): Versioning => ({
+  empty: EMPTY_COPY,
   write: (copy, write) => writeTo(copy, write, options),
   merge: (a, b) => {
-    const all = [...a.versions, ...b.versions.filter((version) => !a.versions.some((other) => sameVersion(other, version)))]
-    const kept = newest(all, options.clockCap)
-    const versions = options.equalDominates ? withoutEquals(kept, (x, y) => x.dot.n === y.dot.n) : kept
-    return { seen: cutSet(union(a.seen, b.seen), options.clockCap), versions: inOrder(versions) }
+    const all = [...a.versions, ...b.versions.filter((version) => !a.versions.some((other) => isSameVersion(other, version)))]
+    const kept = withoutAncestors(all, options.clockCap)
+    const versions = options.equalDominates ? dropEqualVersions(kept, (x, y) => x.dot.n === y.dot.n) : kept
+    return { seen: truncateContext(unionContexts(a.seen, b.seen), options.clockCap), versions: sortVersions(versions) }
   },
-  contextOf: ({ versions }) => clockOnly(versions.map(({ clock }) => clock)),
-  digest,
+  contextOf: ({ versions }) => unionOfClocks(versions.map(({ clock }) => clock)),
+  digest: digestCopy,
 })
 
-function writeTo(copy: Copy, { context, value, op, actor, wallMs }: Write, options: VersioningOptions): ReturnType<Versioning['write']> {
+function writeTo(
+  copy: KeyCopy,
+  { context, value, op, actor, wallMs }: VersionedWrite,
+  options: VersioningOptions,
+): ReturnType<Versioning['write']> {
   const { clockCap, pruneOwnDot } = options
-  const held = clockOnly([context?.clock ?? {}])
-  const before = madeBefore(copy, op)
-  if (before !== undefined) return { copy, context: raise(held, before.dot) }
-  // `seen` serves only to count on: it remembers the counters of versions long gone.
-  const known = cutSet(union(copy.seen, held), clockCap)
-  const dot = { actor, n: pruneOwnDot ? at(known.clock, actor) + 1 : nextNumber(known, actor, clockCap) }
-  const holds = raise(held, dot)
-  const clock = pruneOwnDot ? cutOwn(holds.clock, actor, clockCap) : cut(holds.clock, clockCap)
-  const version: Version = { dot, clock, value, op, wallMs }
-  const kept = copy.versions.filter((other) => !isWithin(other.clock, holds.clock))
-  const seen = raise(known, dot)
+  const clientContext = unionOfClocks([context?.clock ?? {}])
+  const existing = findVersionOfWrite(copy, op)
+  if (existing !== undefined) return { copy, context: advanceTo(clientContext, existing.dot) }
+  // In this scheme `seen` only supplies the next counter. It remembers the counters of superseded versions.
+  const history = truncateContext(unionContexts(copy.seen, clientContext), clockCap)
+  const dot = { actor, n: pruneOwnDot ? counterOf(history.clock, actor) + 1 : nextCounter(history, actor, clockCap) }
+  const newContext = advanceTo(clientContext, dot)
+  const clock = pruneOwnDot ? truncateOwnEntry(newContext.clock, actor, clockCap) : truncateClock(newContext.clock, clockCap)
+  const version: ValueVersion = { dot, clock, value, op, wallMs }
+  const kept = copy.versions.filter((other) => !isDominatedBy(other.clock, newContext.clock))
+  const seen = advanceTo(history, dot)
   return {
     copy: {
-      seen: pruneOwnDot ? { clock: cutOwn(seen.clock, actor, clockCap), dots: [] } : cutSet(seen, clockCap),
-      versions: inOrder([...kept, version]),
+      seen: pruneOwnDot ? { clock: truncateOwnEntry(seen.clock, actor, clockCap), dots: [] } : truncateContext(seen, clockCap),
+      versions: sortVersions([...kept, version]),
     },
-    context: holds,
+    context: newContext,
   }
 }
 
-/** Those that no other version descends from. Equal clocks replace nothing (V4): a descendant is no ancestor of its ancestor. */
-function newest(versions: readonly Version[], cap: number): Version[] {
-  return versions.filter((old) => !versions.some((young) => isAncestor(old, young, cap) && !isAncestor(young, old, cap)))
+/** Keeps the versions from which no other descends. Versions with equal clocks do not supersede each other. */
+function withoutAncestors(versions: readonly ValueVersion[], cap: number): ValueVersion[] {
+  return versions.filter((older) => !versions.some((newer) => isAncestor(older, newer, cap) && !isAncestor(newer, older, cap)))
 }
 
 /**
- * By the clocks (§4.4), but for entries that a full clock must have cut: only the very event of the ancestor has to be known. Where
- * that was cut as well, a version long replaced comes back as a sibling.
+ * Compares vector clocks (Dynamo §4.4), allowing for entries that a full clock must have truncated. The ancestor's own dot must still be
+ * covered; if that was truncated too, the superseded version returns as a sibling.
  */
-function isAncestor(old: Version, { clock }: Version, cap: number): boolean {
-  if (isWithin(old.clock, clock)) return true
-  const least = leastOf(clock, cap)
-  return at(clock, old.dot.actor) >= old.dot.n && Object.entries(old.clock).every(([actor, n]) => n <= Math.max(at(clock, actor), least))
+function isAncestor(older: ValueVersion, { clock }: ValueVersion, cap: number): boolean {
+  if (isDominatedBy(older.clock, clock)) return true
+  const floor = truncationFloorOf(clock, cap)
+  return (
+    counterOf(clock, older.dot.actor) >= older.dot.n &&
+    Object.entries(older.clock).every(([actor, n]) => n <= Math.max(counterOf(clock, actor), floor))
+  )
 }
 
-function isWithin(inner: Clock, clock: Clock): boolean {
-  return Object.entries(inner).every(([actor, n]) => n <= at(clock, actor))
+function isDominatedBy(inner: VectorClock, clock: VectorClock): boolean {
+  return Object.entries(inner).every(([actor, n]) => n <= counterOf(clock, actor))
 }
 
-function clockOnly(clocks: readonly Clock[]): Causality {
-  return clocks.reduce((all, clock) => union(all, { clock, dots: [] }), NOTHING)
+function unionOfClocks(clocks: readonly VectorClock[]): CausalContext {
+  return clocks.reduce((all, clock) => unionContexts(all, { clock, dots: [] }), NO_EVENTS)
 }

@@ -1,49 +1,52 @@
-/** What every way of telling versions apart shares: a copy's order, its digest, and what of it a client is handed. */
-import type { Causality, Copy, Dot, Version, Versioning } from '../versions.ts'
-import { byActor, byDot, byText, has, NOTHING, same } from './causality.ts'
+/** Helpers that all versioning schemes share: version order, merging, context trimming and digests. */
+import type { CausalContext, Dot, KeyCopy, ValueVersion, Versioning } from '../versions.ts'
+import { byActor, byDot, byText, hasDot, isSameDot, NO_EVENTS } from './causality.ts'
 import { Hash64 } from './hash.ts'
 
 export interface VersioningOptions {
-  /** Entries that a classic or merged clock keeps. */
+  /** Maximum number of entries in a classic or merged clock. */
   readonly clockCap: number
-  /** Known bad: of two versions with equal clocks one is taken to replace the other. */
+  /** Known-bad variant: one of two versions with equal clocks supersedes the other. */
   readonly equalDominates: boolean
-  /** Known bad: a clock that is cut forgets the very event that it stands for. */
+  /** Known-bad variant: truncation drops the version's own dot from its clock. */
   readonly pruneOwnDot: boolean
 }
 
-export type MakeVersioning = (options: VersioningOptions) => Versioning
+export type VersioningFactory = (options: VersioningOptions) => Versioning
 
-export const EMPTY: Copy = { seen: NOTHING, versions: [] }
+export const EMPTY_COPY: KeyCopy = { seen: NO_EVENTS, versions: [] }
 
-/** A client is handed this many dots beyond the clock, and those of the versions it read: a context travels with every write. */
-const MOST_DOTS = 8
+/** A client's context is trimmed to this many dots, but keeps those of the versions read. It is sent with every write. */
+const MAX_CONTEXT_DOTS = 8
 
-/** Newest last. Wall clocks may lie, but they lie alike for everyone who has the version. */
-export function inOrder(versions: readonly Version[]): readonly Version[] {
+/** Sorts versions by timestamp, newest last. Clock skew is harmless here, because every replica sees the same timestamps. */
+export function sortVersions(versions: readonly ValueVersion[]): readonly ValueVersion[] {
   return versions.length < 2 ? versions : [...versions].sort(byAge)
 }
 
-function byAge(a: Version, b: Version): number {
+function byAge(a: ValueVersion, b: ValueVersion): number {
   return a.wallMs - b.wallMs || byDot(a.dot, b.dot) || byText(a.op, b.op)
 }
 
-export function sameVersion(a: Version, b: Version): boolean {
-  return a.op === b.op && same(a.dot, b.dot)
+export function isSameVersion(a: ValueVersion, b: ValueVersion): boolean {
+  return a.op === b.op && isSameDot(a.dot, b.dot)
 }
 
-/** Without the oldest dots. To forget an event makes a false sibling at worst; to claim one that was not seen loses a write. */
-export function handed(set: Causality, read: readonly Dot[]): Causality {
-  if (set.dots.length <= MOST_DOTS) return set
-  const kept = set.dots.filter((dot) => read.some((other) => same(other, dot)))
+/**
+ * Drops a context's oldest dots. Forgetting an event is safe and at worst creates a false sibling, whereas claiming an unseen one loses a
+ * write.
+ */
+export function trimContext(set: CausalContext, readDots: readonly Dot[]): CausalContext {
+  if (set.dots.length <= MAX_CONTEXT_DOTS) return set
+  const kept = set.dots.filter((dot) => readDots.some((other) => isSameDot(other, dot)))
   const others = newestFirst(set.dots).filter((dot) => !kept.includes(dot))
-  kept.push(...others.slice(0, Math.max(0, MOST_DOTS - kept.length)))
+  kept.push(...others.slice(0, Math.max(0, MAX_CONTEXT_DOTS - kept.length)))
   return { clock: set.clock, dots: kept.sort(byDot) }
 }
 
 /**
- * The newest dot of each actor, then the second newest of each, and so on. Each actor counts for itself, so the numbers of two actors
- * say nothing about age: n1:2 may be newer than n2:25.
+ * Orders dots by rank within their actor: the newest of each actor first, then the second newest, and so on. Counters of different actors
+ * are not comparable: n1:2 may be newer than n2:25.
  */
 function newestFirst(dots: readonly Dot[]): readonly Dot[] {
   const counted = new Map<string, number>()
@@ -57,34 +60,33 @@ function newestFirst(dots: readonly Dot[]): readonly Dot[] {
   return ranked.sort((a, b) => a.newer - b.newer).map(({ dot }) => dot)
 }
 
-/** What the client of this write would hold had it just been made: a write that is here already is not made again. */
-export function madeBefore(copy: Copy, op: string): Version | undefined {
+/** Returns the version that this write has already created, which makes a retry idempotent. */
+export function findVersionOfWrite(copy: KeyCopy, op: string): ValueVersion | undefined {
   return copy.versions.find((version) => version.op === op)
 }
 
-/** Keeps of each side what the other has too, or has not seen. One dot on two writes (V4) is no proof that one replaced the other. */
-export function survivors(a: Copy, b: Copy): Version[] {
-  const kept = a.versions.filter((version) => lives(version, b))
-  for (const version of b.versions) if (lives(version, a) && !kept.some((other) => sameVersion(other, version))) kept.push(version)
+/** Keeps each version that the other copy also has, or has not seen. Two different writes with the same dot both survive. */
+export function survivingVersions(a: KeyCopy, b: KeyCopy): ValueVersion[] {
+  const kept = a.versions.filter((version) => survives(version, b))
+  for (const version of b.versions) if (survives(version, a) && !kept.some((other) => isSameVersion(other, version))) kept.push(version)
   return kept
 }
 
-function lives(version: Version, other: Copy): boolean {
-  return !has(other.seen, version.dot) || other.versions.some(({ dot }) => same(dot, version.dot))
+function survives(version: ValueVersion, other: KeyCopy): boolean {
+  return !hasDot(other.seen, version.dot) || other.versions.some(({ dot }) => isSameDot(dot, version.dot))
 }
 
-/** Of versions that `equal` says are equal only the one of the greatest name stays: a fault that a flag asks for. */
-export function withoutEquals(versions: Version[], equal: (a: Version, b: Version) => boolean): Version[] {
+/** For the known-bad variant `equal-dominates`: among equal versions, keeps only the one with the greatest write id. */
+export function dropEqualVersions(versions: ValueVersion[], equal: (a: ValueVersion, b: ValueVersion) => boolean): ValueVersion[] {
   return versions.filter((version) => !versions.some((other) => byText(other.op, version.op) > 0 && equal(other, version)))
 }
 
 const hash = new Hash64()
 
 /**
- * 64 bits over values, clocks and tombstones (A2); nothing in a copy is a node's own. In whatever order versions, dots and actors are
- * listed: the hashes of each are added up.
+ * Returns a 64-bit digest of a copy's values, clocks and tombstones. The hashes of the elements are summed, so their order does not matter.
  */
-export function digest({ seen, versions }: Copy): string {
+export function digestCopy({ seen, versions }: KeyCopy): string {
   let [high, low] = [0, 0]
   const addUp = (): void => {
     high = (high + hash.high) | 0
@@ -115,7 +117,7 @@ function hashEvent(kind: string, actor: string, n: number): void {
   hash.number(n)
 }
 
-function hashVersion({ dot, clock, value, op, wallMs }: Version): void {
+function hashVersion({ dot, clock, value, op, wallMs }: ValueVersion): void {
   let ofClock = 0
   for (const actor of Object.keys(clock)) {
     hashEvent('clock', actor, clock[actor] ?? 0)

@@ -1,52 +1,62 @@
 /**
- * Dotted version vectors, kept as one causal container: the events seen, and the values whose events nobody has replaced. A context
- * names exactly the events its holder saw, so a write replaces those and no other, however many go through one coordinator.
+ * Dotted version vectors, stored as one causal container: the events seen and the versions not yet superseded. A context names exactly the
+ * events that its client saw, so a write supersedes only those, even when many clients share a coordinator.
  */
-import type { Copy, Version, Versioning, Write } from '../versions.ts'
-import { bounded } from './bounded.ts'
-import { add, has, lastOf, NOTHING, union } from './causality.ts'
-import { digest, EMPTY, handed, inOrder, type MakeVersioning, madeBefore, sameVersion, survivors, withoutEquals } from './copy.ts'
+import type { KeyCopy, ValueVersion, VersionedWrite, Versioning } from '../versions.ts'
+import { pruneOldActors } from './bounded.ts'
+import { addDot, hasDot, lastCounterOf, NO_EVENTS, unionContexts } from './causality.ts'
+import {
+  digestCopy,
+  dropEqualVersions,
+  EMPTY_COPY,
+  findVersionOfWrite,
+  isSameVersion,
+  sortVersions,
+  survivingVersions,
+  trimContext,
+  type VersioningFactory,
+} from './copy.ts'
 
-export const dotted: MakeVersioning = ({ equalDominates }): Versioning => ({
-  empty: EMPTY,
+export const dottedVersionVectors: VersioningFactory = ({ equalDominates }): Versioning => ({
+  empty: EMPTY_COPY,
   write,
   merge: (a, b) => {
-    const kept = withoutTwins(survivors(a, b), a, b)
-    const versions = equalDominates ? withoutEquals(kept, (x, y) => x.dot.n === y.dot.n) : kept
-    return { seen: bounded(union(a.seen, b.seen), versions), versions: inOrder(versions) }
+    const kept = withoutSupersededDuplicates(survivingVersions(a, b), a, b)
+    const versions = equalDominates ? dropEqualVersions(kept, (x, y) => x.dot.n === y.dot.n) : kept
+    return { seen: pruneOldActors(unionContexts(a.seen, b.seen), versions), versions: sortVersions(versions) }
   },
-  contextOf,
-  digest,
+  contextOf: contextOfCopy,
+  digest: digestCopy,
 })
 
-function write(copy: Copy, { context, value, op, actor, wallMs }: Write): ReturnType<Versioning['write']> {
-  const held = context ?? NOTHING
-  const before = madeBefore(copy, op)
-  if (before !== undefined) return { copy, context: handed(add(held, before.dot), [before.dot]) }
-  const known = union(copy.seen, held)
-  const version: Version = { dot: { actor, n: lastOf(known, actor) + 1 }, clock: {}, value, op, wallMs }
-  const replaced = copy.versions.filter(({ dot }) => has(held, dot)).map((one) => one.op)
-  const versions = inOrder([...copy.versions.filter((one) => !replaced.includes(one.op)), version])
+function write(copy: KeyCopy, { context, value, op, actor, wallMs }: VersionedWrite): ReturnType<Versioning['write']> {
+  const clientContext = context ?? NO_EVENTS
+  const existing = findVersionOfWrite(copy, op)
+  if (existing !== undefined) return { copy, context: trimContext(addDot(clientContext, existing.dot), [existing.dot]) }
+  const history = unionContexts(copy.seen, clientContext)
+  const version: ValueVersion = { dot: { actor, n: lastCounterOf(history, actor) + 1 }, clock: {}, value, op, wallMs }
+  const superseded = copy.versions.filter(({ dot }) => hasDot(clientContext, dot)).map((other) => other.op)
+  const versions = sortVersions([...copy.versions.filter((other) => !superseded.includes(other.op)), version])
   return {
-    copy: { seen: bounded(add(known, version.dot), versions), versions },
-    context: handed(add(held, version.dot), [version.dot]),
+    copy: { seen: pruneOldActors(addDot(history, version.dot), versions), versions },
+    context: trimContext(addDot(clientContext, version.dot), [version.dot]),
   }
 }
 
 /**
- * A write that two coordinators minted (a retry) has two events. Its client may know but one of them; who replaced that one has
- * replaced the write, so the other goes too as soon as they meet.
+ * A retried write can get two dots from two coordinators, and a client may have seen only one. Superseding either dot supersedes the write,
+ * so the merge drops the other as well.
  */
-function withoutTwins(kept: Version[], a: Copy, b: Copy): Version[] {
-  const isGone = (version: Version): boolean => !kept.some((one) => sameVersion(one, version))
-  const hasGoneTwin = ({ op }: Version): boolean => {
-    for (const { versions } of [a, b]) if (versions.some((version) => version.op === op && isGone(version))) return true
+function withoutSupersededDuplicates(kept: ValueVersion[], a: KeyCopy, b: KeyCopy): ValueVersion[] {
+  const isSuperseded = (version: ValueVersion): boolean => !kept.some((other) => isSameVersion(other, version))
+  const hasSupersededDuplicate = ({ op }: ValueVersion): boolean => {
+    for (const { versions } of [a, b]) if (versions.some((version) => version.op === op && isSuperseded(version))) return true
     return false
   }
-  return kept.some(hasGoneTwin) ? kept.filter((version) => !hasGoneTwin(version)) : kept
+  return kept.some(hasSupersededDuplicate) ? kept.filter((version) => !hasSupersededDuplicate(version)) : kept
 }
 
-export function contextOf({ seen, versions }: Copy): ReturnType<Versioning['contextOf']> {
-  const read = versions.map(({ dot }) => dot)
-  return handed(seen, read)
+export function contextOfCopy({ seen, versions }: KeyCopy): ReturnType<Versioning['contextOf']> {
+  const readDots = versions.map(({ dot }) => dot)
+  return trimContext(seen, readDots)
 }

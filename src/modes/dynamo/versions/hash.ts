@@ -1,4 +1,4 @@
-/** A hash of 64 bits over what is fed to it piece by piece: no text is put together first, for every copy that changes is digested. */
+/** An incremental 64-bit hash. It avoids building a string first, because every changed copy is digested. */
 
 const float = new Float64Array(1)
 const words = new Uint32Array(float.buffer)
@@ -12,7 +12,7 @@ export class Hash64 {
     this.#low = 0x9e3779b9
   }
 
-  /** Its length goes first, so that where one text ends and the next begins makes a difference. */
+  /** Hashes a string together with its length, so that the boundaries between strings matter. */
   text(text: string): void {
     let [high, low] = [this.#high ^ text.length, this.#low]
     for (let i = 0; i < text.length; i++) {
@@ -26,7 +26,7 @@ export class Hash64 {
     this.#low = Math.imul(low ^ text.length, 0xc2b2ae35)
   }
 
-  /** Every bit of it: wall clocks may have parts of a millisecond. */
+  /** Hashes all 64 bits of the number, since timestamps may have fractional milliseconds. */
   number(n: number): void {
     float[0] = n
     this.#word(words[0] ?? 0)
@@ -40,17 +40,17 @@ export class Hash64 {
     this.#low = low ^ (low >>> 13)
   }
 
-  /** Of what was fed since it began, 32 bits without a sign. */
+  /** The high 32 bits of the hash so far, unsigned. */
   get high(): number {
     return finish(this.#high ^ this.#low)
   }
 
-  /** The other 32 bits. */
+  /** The low 32 bits of the hash so far, unsigned. */
   get low(): number {
     return finish(this.#low)
   }
 
-  /** Both, as sixteen hexadecimal digits. */
+  /** The hash as 16 hexadecimal digits. */
   get hex(): string {
     return hex(this.high) + hex(this.low)
   }

@@ -1,27 +1,30 @@
-/** The last writer wins, by the coordinators' wall clocks: nothing is a sibling, and whoever's clock is behind writes in vain. */
-import type { Version, Versioning } from '../versions.ts'
-import { byActor, byText, NOTHING } from './causality.ts'
-import { digest, EMPTY, type MakeVersioning } from './copy.ts'
+/**
+ * Last write wins, by the coordinators' wall clocks. There are no siblings, and a write through a node whose clock is behind may be
+ * silently lost.
+ */
+import type { ValueVersion, Versioning } from '../versions.ts'
+import { byActor, byText, NO_EVENTS } from './causality.ts'
+import { digestCopy, EMPTY_COPY, type VersioningFactory } from './copy.ts'
 
-export const lww: MakeVersioning = (): Versioning => ({
-  empty: EMPTY,
+export const lastWriteWins: VersioningFactory = (): Versioning => ({
+  empty: EMPTY_COPY,
   write: (copy, { value, op, actor, wallMs }) => {
-    const version: Version = { dot: { actor, n: 1 }, clock: {}, value, op, wallMs }
-    const stays = copy.versions.some((other) => other.op === op)
-    return { copy: stays ? copy : { seen: NOTHING, versions: latest([...copy.versions, version]) }, context: NOTHING }
+    const version: ValueVersion = { dot: { actor, n: 1 }, clock: {}, value, op, wallMs }
+    const isRetry = copy.versions.some((other) => other.op === op)
+    return { copy: isRetry ? copy : { seen: NO_EVENTS, versions: latest([...copy.versions, version]) }, context: NO_EVENTS }
   },
-  merge: (a, b) => ({ seen: NOTHING, versions: latest([...a.versions, ...b.versions]) }),
-  contextOf: () => NOTHING,
-  digest,
+  merge: (a, b) => ({ seen: NO_EVENTS, versions: latest([...a.versions, ...b.versions]) }),
+  contextOf: () => NO_EVENTS,
+  digest: digestCopy,
 })
 
-function latest(versions: readonly Version[]): readonly Version[] {
+function latest(versions: readonly ValueVersion[]): readonly ValueVersion[] {
   const [first, ...others] = versions
   if (first === undefined) return versions
-  return [others.reduce((last, version) => (order(version, last) > 0 ? version : last), first)]
+  return [others.reduce((last, version) => (compareVersions(version, last) > 0 ? version : last), first)]
 }
 
-/** Total: the same on every replica, whatever came first. */
-function order(a: Version, b: Version): number {
+/** A total order, so that every replica picks the same winner. */
+function compareVersions(a: ValueVersion, b: ValueVersion): number {
   return a.wallMs - b.wallMs || byText(a.op, b.op) || byActor(a.dot.actor, b.dot.actor)
 }

@@ -1,52 +1,56 @@
 /**
- * One clock for all siblings of a key (Riak before 2.0): a write replaces all of them or none, for the clock cannot say which of them
- * its context held. Two clients that never read in between make siblings without end.
+ * One vector clock for all siblings of a key, as in Riak before 2.0. The clock cannot tell which siblings a client saw, so a write
+ * supersedes all or none. Two clients that write without reading cause a sibling explosion.
  */
-import type { Causality, Copy, Version, Versioning, Write } from '../versions.ts'
-import { cutOwn, cutSet, nextNumber } from './capped.ts'
-import { add, covers, has, lastOf, NOTHING, raise, union } from './causality.ts'
+import type { CausalContext, KeyCopy, ValueVersion, VersionedWrite, Versioning } from '../versions.ts'
+import { nextCounter, truncateContext, truncateOwnEntry } from './capped.ts'
+import { addDot, advanceTo, coversContext, hasDot, lastCounterOf, NO_EVENTS, unionContexts } from './causality.ts'
 import {
-  digest,
-  EMPTY,
-  handed,
-  inOrder,
-  type MakeVersioning,
-  madeBefore,
-  survivors,
+  digestCopy,
+  dropEqualVersions,
+  EMPTY_COPY,
+  findVersionOfWrite,
+  sortVersions,
+  survivingVersions,
+  trimContext,
+  type VersioningFactory,
   type VersioningOptions,
-  withoutEquals,
 } from './copy.ts'
-import { contextOf } from './dotted.ts'
+import { contextOfCopy } from './dotted.ts'
 
-export const merged: MakeVersioning = (options): Versioning => ({
-  empty: EMPTY,
+export const mergedVectorClock: VersioningFactory = (options): Versioning => ({
+  empty: EMPTY_COPY,
   write: (copy, write) => writeTo(copy, write, options),
   merge: (a, b) => {
-    const kept = survivors(a, b)
-    const versions = options.equalDominates ? withoutEquals(kept, (x, y) => x.dot.n === y.dot.n) : kept
-    return { seen: cutSet(union(a.seen, b.seen), options.clockCap), versions: inOrder(versions) }
+    const kept = survivingVersions(a, b)
+    const versions = options.equalDominates ? dropEqualVersions(kept, (x, y) => x.dot.n === y.dot.n) : kept
+    return { seen: truncateContext(unionContexts(a.seen, b.seen), options.clockCap), versions: sortVersions(versions) }
   },
-  contextOf,
-  digest,
+  contextOf: contextOfCopy,
+  digest: digestCopy,
 })
 
-function writeTo(copy: Copy, { context, value, op, actor, wallMs }: Write, options: VersioningOptions): ReturnType<Versioning['write']> {
-  const held = context ?? NOTHING
-  const before = madeBefore(copy, op)
-  if (before !== undefined) return { copy, context: handed(add(held, before.dot), [before.dot]) }
-  const known = cutSet(union(copy.seen, held), options.clockCap)
-  const n = options.pruneOwnDot ? lastOf(known, actor) + 1 : nextNumber(known, actor, options.clockCap)
-  const version: Version = { dot: { actor, n }, clock: {}, value, op, wallMs }
-  // A version whose event was cut from the clock is no part of `seen` any more, but may still be here.
-  const readAll = covers(held, copy.seen) && copy.versions.every(({ dot }) => has(held, dot))
+function writeTo(
+  copy: KeyCopy,
+  { context, value, op, actor, wallMs }: VersionedWrite,
+  options: VersioningOptions,
+): ReturnType<Versioning['write']> {
+  const clientContext = context ?? NO_EVENTS
+  const existing = findVersionOfWrite(copy, op)
+  if (existing !== undefined) return { copy, context: trimContext(addDot(clientContext, existing.dot), [existing.dot]) }
+  const history = truncateContext(unionContexts(copy.seen, clientContext), options.clockCap)
+  const n = options.pruneOwnDot ? lastCounterOf(history, actor) + 1 : nextCounter(history, actor, options.clockCap)
+  const version: ValueVersion = { dot: { actor, n }, clock: {}, value, op, wallMs }
+  // Check the versions too: one whose dot was truncated from the clock is no longer in `seen`, but may still be stored.
+  const hasSeenAll = coversContext(clientContext, copy.seen) && copy.versions.every(({ dot }) => hasDot(clientContext, dot))
   return {
-    copy: { seen: after(known, version, options), versions: inOrder(readAll ? [version] : [...copy.versions, version]) },
-    context: handed(add(held, version.dot), [version.dot]),
+    copy: { seen: advanceClock(history, version, options), versions: sortVersions(hasSeenAll ? [version] : [...copy.versions, version]) },
+    context: trimContext(addDot(clientContext, version.dot), [version.dot]),
   }
 }
 
-/** The clock may skip numbers: an actor has seen all of its own events. */
-function after(known: Causality, { dot }: Version, { clockCap, pruneOwnDot }: VersioningOptions): Causality {
-  const seen = raise(known, dot)
-  return pruneOwnDot ? { clock: cutOwn(seen.clock, dot.actor, clockCap), dots: seen.dots } : cutSet(seen, clockCap)
+/** Skipping counters is safe here, because an actor has seen all of its own events. */
+function advanceClock(history: CausalContext, { dot }: ValueVersion, { clockCap, pruneOwnDot }: VersioningOptions): CausalContext {
+  const seen = advanceTo(history, dot)
+  return pruneOwnDot ? { clock: truncateOwnEntry(seen.clock, dot.actor, clockCap), dots: seen.dots } : truncateContext(seen, clockCap)
 }

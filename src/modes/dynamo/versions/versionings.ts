@@ -1,15 +1,20 @@
-/** Every way to tell versions apart, by the word of the setting `versions`. */
-import type { Bug } from '../bugs.ts'
+/** The versioning schemes, by the value of the setting `versions`. */
+import type { DynamoBug } from '../bugs.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { Versioning } from '../versions.ts'
-import { classic } from './classic.ts'
-import type { MakeVersioning } from './copy.ts'
-import { dotted } from './dotted.ts'
-import { lww } from './lww.ts'
-import { merged } from './merged.ts'
+import { classicVectorClocks } from './classic.ts'
+import type { VersioningFactory } from './copy.ts'
+import { dottedVersionVectors } from './dotted.ts'
+import { lastWriteWins } from './lww.ts'
+import { mergedVectorClock } from './merged.ts'
 
-export const versionings: Readonly<Record<DynamoOptions['versions'], MakeVersioning>> = { dotted, classic, merged, lww }
+export const versioningSchemes: Readonly<Record<DynamoOptions['versions'], VersioningFactory>> = {
+  dotted: dottedVersionVectors,
+  classic: classicVectorClocks,
+  merged: mergedVectorClock,
+  lww: lastWriteWins,
+}
 
-export function createVersioning({ versions, clockCap }: DynamoOptions, bug: Bug): Versioning {
-  return versionings[versions]({ clockCap, equalDominates: bug === 'equal-dominates', pruneOwnDot: bug === 'prune-own-dot' })
+export function createVersioning({ versions, clockCap }: DynamoOptions, bug: DynamoBug): Versioning {
+  return versioningSchemes[versions]({ clockCap, equalDominates: bug === 'equal-dominates', pruneOwnDot: bug === 'prune-own-dot' })
 }

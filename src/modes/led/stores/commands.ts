@@ -1,10 +1,10 @@
-/** How the operations of locks and queues are written, and the fence that any write to a key may have. */
+/** The lab syntax of lock and queue operations, and the `fence` option that any key write accepts. */
 import type { DataCommandSpec, DataOptionSpec } from '../../mode.ts'
 import { operationsOf } from './operations.ts'
 
-const LEASE = { kind: 'for', fallback: '10s', help: 'how long the lease lasts; 10s by default' } as const
+const LEASE = { kind: 'for', defaultValue: '10s', help: 'how long the lease lasts; 10s by default' } as const
 
-export const dataCommands: readonly DataCommandSpec[] = [
+export const lockQueueCommands: readonly DataCommandSpec[] = [
   {
     name: 'lock',
     usage: ['lock K [for=T]'],
@@ -33,7 +33,7 @@ export const dataCommands: readonly DataCommandSpec[] = [
     usage: ['take K [for=T]'],
     help: 'takes the job that waits longest, with a receipt; it comes back if it is not done in time. none if no job is free',
     examples: ['take jobs', 'take jobs for=5s as=c1'],
-    value: { kind: 'for', fallback: '10s', help: 'how long nobody else gets the job; 10s by default' },
+    value: { kind: 'for', defaultValue: '10s', help: 'how long nobody else gets the job; 10s by default' },
   },
   {
     name: 'done',
@@ -45,7 +45,7 @@ export const dataCommands: readonly DataCommandSpec[] = [
   { name: 'queue', usage: ['queue K'], help: 'the jobs of a queue, and who has them', examples: ['queue jobs'] },
 ]
 
-export const dataOptions: readonly DataOptionSpec[] = [
+export const fenceOptions: readonly DataOptionSpec[] = [
   {
     name: 'fence',
     kind: 'text',

@@ -1,6 +1,6 @@
 /**
- * A fence: a write names the lock and the token under which it is made, and does not happen once a newer token was given out. So a holder that
- * slept longer than its lease, or whose write comes late, destroys nothing.
+ * Fencing tokens: a write names a lock and a token, and is rejected once the lock has issued a newer token. This stops writes from a holder
+ * that was paused past its lease, and writes that arrive late.
  */
 
 export interface Fence {
@@ -8,14 +8,14 @@ export interface Fence {
   readonly token: number
 }
 
-/** `printer:33`; null for what is none. */
-export function readFence(text: unknown): Fence | null {
+/** Parses text such as `printer:33`; returns null if it is malformed. */
+export function parseFence(text: unknown): Fence | null {
   const match = typeof text === 'string' ? /^(.+):([1-9]\d{0,14})$/s.exec(text) : null
   return match === null ? null : { lock: match[1] ?? '', token: Number(match[2]) }
 }
 
-/** Why a write under this token does not happen, or null. `newest`: the lock's newest token. */
-export function whyFenced({ lock, token }: Fence, newest: number): string | null {
-  if (token === newest) return null
-  return token < newest ? `${lock} has given out token ${newest} since` : `${lock} has not given out token ${token} yet`
+/** Returns the reason to reject a write with this token, or null if the token is current. */
+export function fenceRejection({ lock, token }: Fence, newestToken: number): string | null {
+  if (token === newestToken) return null
+  return token < newestToken ? `${lock} has given out token ${newestToken} since` : `${lock} has not given out token ${token} yet`
 }

@@ -1,31 +1,31 @@
-/** The first store on Raft: keys and their values. */
+/** The key-value state machine: put, del, cas, append, add and mul. */
 import { AssertionFailed } from '../../../machine/assert.ts'
-import { compute, isDecimal } from '../../../machine/decimal.ts'
-import { fits, MAX_VALUE_BYTES } from '../../limits.ts'
-import type { Change, Row, StateMachine, StoreAnswer } from '../state-machine.ts'
+import { computeDecimal, isDecimal } from '../../../machine/decimal.ts'
+import { fitsInBytes, MAX_VALUE_BYTES } from '../../limits.ts'
+import type { SnapshotRow, StateMachine, StoreCommand, StoreResponse } from '../state-machine.ts'
 import { SortedMap } from './sorted-map.ts'
 
-export class Keys implements StateMachine {
+export class KvStore implements StateMachine {
   readonly #values = new SortedMap<string>()
 
-  read(key: string): StoreAnswer {
-    return answer('ok', this.#values.get(key) ?? null)
+  read(key: string): StoreResponse {
+    return response('ok', this.#values.get(key) ?? null)
   }
 
-  apply({ f, key, value }: Change): StoreAnswer {
+  apply({ f, key, value }: StoreCommand): StoreResponse {
     const before = this.#values.get(key) ?? null
     switch (f) {
       case 'put':
         return this.#set(key, String(value), null)
       case 'del':
         this.#values.delete(key)
-        return answer('ok')
+        return response('ok')
       case 'cas': {
         const [old, next] = value as readonly [string | null, string | null]
-        if (before !== old) return answer('conflict', before)
+        if (before !== old) return response('conflict', before)
         if (next !== null) return this.#set(key, next, null)
         this.#values.delete(key)
-        return answer('ok')
+        return response('ok')
       }
       case 'append': {
         const joined = (before ?? '') + String(value)
@@ -39,41 +39,41 @@ export class Keys implements StateMachine {
     }
   }
 
-  /** Those whose keys are wanted, in the order of their keys. */
+  /** Returns the entries whose keys match the predicate, in key order. */
   rowsOf(isWanted: (key: string) => boolean): readonly (readonly [key: string, value: string])[] {
-    return [...this.#values.frozen((key, value) => [key, value] as const)].filter(([key]) => isWanted(key))
+    return [...this.#values.snapshot((key, value) => [key, value] as const)].filter(([key]) => isWanted(key))
   }
 
-  take(rows: readonly (readonly [key: string, value: string])[]): void {
+  insertRows(rows: readonly (readonly [key: string, value: string])[]): void {
     for (const [key, value] of rows) this.#values.set(key, value)
   }
 
-  drop(keys: readonly string[]): void {
+  deleteKeys(keys: readonly string[]): void {
     for (const key of keys) this.#values.delete(key)
   }
 
-  snapshot(): Iterable<Row> {
-    return this.#values.frozen((key, value) => [key, value])
+  snapshot(): Iterable<SnapshotRow> {
+    return this.#values.snapshot((key, value) => [key, value])
   }
 
-  restore(rows: Iterable<Row>): void {
+  restore(rows: Iterable<SnapshotRow>): void {
     this.#values.clear()
     for (const [key, value] of rows) this.#values.set(String(key), String(value))
   }
 
-  #calculate(f: 'add' | 'mul', key: string, before: string, operand: string): StoreAnswer {
-    if (!isDecimal(before) || !isDecimal(operand)) return answer('not-a-number')
-    const after = compute(before, f, operand)
-    return after === null ? answer('too-large') : this.#set(key, after, after)
+  #calculate(f: 'add' | 'mul', key: string, before: string, operand: string): StoreResponse {
+    if (!isDecimal(before) || !isDecimal(operand)) return response('not-a-number')
+    const after = computeDecimal(before, f, operand)
+    return after === null ? response('too-large') : this.#set(key, after, after)
   }
 
-  #set(key: string, value: string, told: string | null): StoreAnswer {
-    if (!fits(value, MAX_VALUE_BYTES)) return answer('too-large')
+  #set(key: string, value: string, result: string | null): StoreResponse {
+    if (!fitsInBytes(value, MAX_VALUE_BYTES)) return response('too-large')
     this.#values.set(key, value)
-    return answer('ok', told)
+    return response('ok', result)
   }
 }
 
-function answer(status: string, value: string | null = null): StoreAnswer {
+function response(status: string, value: string | null = null): StoreResponse {
   return { status, value }
 }

@@ -1,28 +1,28 @@
 /**
- * A lock service: each lock has one holder at a time, for as long as its lease, and every time that it is given out it gets a token, one more
- * than before. A holder that slept longer than its lease does not know that it lost the lock; the token of its writes tells (`fence.ts`).
+ * The lock state machine. A lock has one holder at a time, until its lease ends, and each grant increments its fencing token. A holder
+ * paused past its lease does not know that it lost the lock; its stale token stops its writes (fencing-token.ts).
  */
 import { AssertionFailed } from '../../../machine/assert.ts'
-import type { EndpointId, Facts } from '../../../machine/contract.ts'
+import type { EndpointId, ResultFacts } from '../../../machine/contract.ts'
 import { formatDuration } from '../../../machine/units.ts'
-import type { Change, Row, StateMachine, StoreAnswer } from '../state-machine.ts'
-import { spanOf } from './operations.ts'
+import type { SnapshotRow, StateMachine, StoreCommand, StoreResponse } from '../state-machine.ts'
+import { durationMsOf } from './operations.ts'
 import { SortedMap } from './sorted-map.ts'
 
 interface Lock {
-  /** The newest given out; 0: none was. It outlives its holder, for the next must be greater. */
+  /** The newest fencing token issued; 0 if none. Kept after release, because the next token must be greater. */
   readonly token: number
-  /** Null: it was given back. */
+  /** The last holder, or null if the lock was released. */
   readonly holder: EndpointId | null
-  /** The holder's session when it was given. An older one speaks too late: its unlock was meant for an earlier lease. */
+  /** The holder's session at the time of the grant. An unlock from an older session is a delayed one, meant for an earlier lease. */
   readonly session: number
-  /** The end of the lease, in the log's time. */
+  /** The end of the lease, in log time. */
   readonly untilMs: number
 }
 
-const NEVER_GIVEN: Lock = { token: 0, holder: null, session: 0, untilMs: 0 }
+const NEVER_GRANTED: Lock = { token: 0, holder: null, session: 0, untilMs: 0 }
 
-export class Locks implements StateMachine {
+export class LockStore implements StateMachine {
   readonly #locks = new SortedMap<Lock>()
   readonly #bug: string
 
@@ -30,19 +30,19 @@ export class Locks implements StateMachine {
     this.#bug = bug
   }
 
-  apply(change: Change): StoreAnswer {
-    const { f, key, atMs } = change
-    const lock = this.#locks.get(key) ?? NEVER_GIVEN
+  apply(command: StoreCommand): StoreResponse {
+    const { f, key, atMs } = command
+    const lock = this.#locks.get(key) ?? NEVER_GRANTED
     const held = isHeld(lock, atMs)
-    const own = held && lock.holder === change.client && lock.session <= change.session
+    const isOwner = held && lock.holder === command.client && lock.session <= command.session
     switch (f) {
       case 'lock':
-        // Its own holder may not have heard the answer. It gets a new token, and what it sent with the old one counts no more.
-        return held && !own ? refused('held', lock, atMs) : this.#give(change, lock.token + 1)
+        // The holder may lock again, in case it missed the reply. It gets a new token, which fences off writes with the old one.
+        return held && !isOwner ? refusal('held', lock, atMs) : this.#grant(command, lock.token + 1)
       case 'renew':
-        return own ? this.#give(change, lock.token) : refused('not-held', lock, atMs)
+        return isOwner ? this.#grant(command, lock.token) : refusal('not-held', lock, atMs)
       case 'unlock':
-        if (!own) return refused('not-held', lock, atMs)
+        if (!isOwner) return refusal('not-held', lock, atMs)
         if (this.#bug === 'token-goes-back') this.#locks.delete(key)
         else this.#locks.set(key, { ...lock, holder: null })
         return { status: 'ok', value: null, facts: factsOf(lock, atMs) }
@@ -53,30 +53,30 @@ export class Locks implements StateMachine {
     }
   }
 
-  /** The newest token that was given out; 0: none was. */
-  newest(key: string): number {
+  /** Returns 0 if the lock has never issued a token. */
+  newestToken(key: string): number {
     return this.#locks.get(key)?.token ?? 0
   }
 
-  read(key: string, atMs: number): StoreAnswer {
-    const lock = this.#locks.get(key) ?? NEVER_GIVEN
-    return { status: 'ok', value: isHeld(lock, atMs) ? heldBy(lock, atMs) : 'none', facts: factsOf(lock, atMs) }
+  read(key: string, atMs: number): StoreResponse {
+    const lock = this.#locks.get(key) ?? NEVER_GRANTED
+    return { status: 'ok', value: isHeld(lock, atMs) ? describeHolder(lock, atMs) : 'none', facts: factsOf(lock, atMs) }
   }
 
-  snapshot(): Iterable<Row> {
-    return this.#locks.frozen((key, { token, holder, session, untilMs }) => [key, token, holder, session, untilMs])
+  snapshot(): Iterable<SnapshotRow> {
+    return this.#locks.snapshot((key, { token, holder, session, untilMs }) => [key, token, holder, session, untilMs])
   }
 
-  restore(rows: Iterable<Row>): void {
+  restore(rows: Iterable<SnapshotRow>): void {
     this.#locks.clear()
     for (const [key, token, holder, session, untilMs] of rows) {
-      const who = holder === null ? null : String(holder)
-      this.#locks.set(String(key), { token: Number(token), holder: who, session: Number(session), untilMs: Number(untilMs) })
+      const holderId = holder === null ? null : String(holder)
+      this.#locks.set(String(key), { token: Number(token), holder: holderId, session: Number(session), untilMs: Number(untilMs) })
     }
   }
 
-  #give({ client, session, key, value, atMs }: Change, token: number): StoreAnswer {
-    const lock = { token, holder: client, session, untilMs: atMs + spanOf(value) }
+  #grant({ client, session, key, value, atMs }: StoreCommand, token: number): StoreResponse {
+    const lock = { token, holder: client, session, untilMs: atMs + durationMsOf(value) }
     this.#locks.set(key, lock)
     return { status: 'ok', value: `token ${token}`, facts: factsOf(lock, atMs) }
   }
@@ -86,19 +86,19 @@ function isHeld({ holder, untilMs }: Lock, atMs: number): boolean {
   return holder !== null && atMs < untilMs
 }
 
-function factsOf({ token, holder, untilMs }: Lock, atMs: number): Facts {
+function factsOf({ token, holder, untilMs }: Lock, atMs: number): ResultFacts {
   return { atMs, token, ...(holder === null ? {} : { holder, untilMs }) }
 }
 
-function heldBy({ holder, token, untilMs }: Lock, atMs: number): string {
+function describeHolder({ holder, token, untilMs }: Lock, atMs: number): string {
   return `${holder}, token ${token}, for ${formatDuration(untilMs - atMs)} more`
 }
 
-function refused(status: 'held' | 'not-held', lock: Lock, atMs: number): StoreAnswer {
-  return { status, value: null, why: whyNot(lock, atMs), facts: factsOf(lock, atMs) }
+function refusal(status: 'held' | 'not-held', lock: Lock, atMs: number): StoreResponse {
+  return { status, value: null, why: describeRefusal(lock, atMs), facts: factsOf(lock, atMs) }
 }
 
-function whyNot(lock: Lock, atMs: number): string {
+function describeRefusal(lock: Lock, atMs: number): string {
   if (lock.holder === null) return 'nobody holds it'
   if (atMs < lock.untilMs) return `${lock.holder} has it, token ${lock.token}, for ${formatDuration(lock.untilMs - atMs)} more`
   return `the lease of ${lock.holder} ended ${formatDuration(atMs - lock.untilMs)} ago`

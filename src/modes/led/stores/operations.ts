@@ -1,39 +1,42 @@
-/** Every operation that goes through the log to a store: which store takes it, and which value it wants. */
+/** The table of logged operations: the state machine that handles each one, and the operand that it takes. */
 import { parseDuration } from '../../../machine/units.ts'
 import type { OperationValue } from '../../limits.ts'
 
 export type StoreName = 'keys' | 'locks' | 'queues' | 'parts'
 
-interface Shape {
-  /** For people who gave something else. */
-  readonly like: string
-  fits(value: unknown): boolean
+interface OperandSchema {
+  /** The expected operand, for error messages. */
+  readonly description: string
+  accepts(value: unknown): boolean
 }
 
-const NOTHING: Shape = { like: 'no value', fits: (value) => value === null }
-const TEXT: Shape = { like: 'a text', fits: (value) => typeof value === 'string' }
-const PAIR: Shape = {
-  like: 'the old value and the new',
-  fits: (value) => Array.isArray(value) && value.length === 2 && value.every((side) => side === null || typeof side === 'string'),
+const NO_VALUE: OperandSchema = { description: 'no value', accepts: (value) => value === null }
+const TEXT: OperandSchema = { description: 'a text', accepts: (value) => typeof value === 'string' }
+const PAIR: OperandSchema = {
+  description: 'the old value and the new',
+  accepts: (value) => Array.isArray(value) && value.length === 2 && value.every((side) => side === null || typeof side === 'string'),
 }
-const SPAN: Shape = { like: 'a duration like 5s', fits: (value) => typeof value === 'string' && spanOf(value) > 0 }
-const RECEIPT: Shape = { like: 'a receipt like 1.1', fits: (value) => readReceipt(value) !== null }
+const DURATION: OperandSchema = {
+  description: 'a duration like 5s',
+  accepts: (value) => typeof value === 'string' && durationMsOf(value) > 0,
+}
+const RECEIPT: OperandSchema = { description: 'a receipt like 1.1', accepts: (value) => parseReceipt(value) !== null }
 
-const OPERATIONS: ReadonlyMap<string, { readonly store: StoreName; readonly value: Shape }> = new Map([
+const OPERATIONS: ReadonlyMap<string, { readonly store: StoreName; readonly value: OperandSchema }> = new Map([
   ['put', { store: 'keys', value: TEXT }],
-  ['del', { store: 'keys', value: NOTHING }],
+  ['del', { store: 'keys', value: NO_VALUE }],
   ['cas', { store: 'keys', value: PAIR }],
   ['add', { store: 'keys', value: TEXT }],
   ['mul', { store: 'keys', value: TEXT }],
   ['append', { store: 'keys', value: TEXT }],
-  ['lock', { store: 'locks', value: SPAN }],
-  ['renew', { store: 'locks', value: SPAN }],
-  ['unlock', { store: 'locks', value: NOTHING }],
-  ['holder', { store: 'locks', value: NOTHING }],
+  ['lock', { store: 'locks', value: DURATION }],
+  ['renew', { store: 'locks', value: DURATION }],
+  ['unlock', { store: 'locks', value: NO_VALUE }],
+  ['holder', { store: 'locks', value: NO_VALUE }],
   ['push', { store: 'queues', value: TEXT }],
-  ['take', { store: 'queues', value: SPAN }],
+  ['take', { store: 'queues', value: DURATION }],
   ['done', { store: 'queues', value: RECEIPT }],
-  ['queue', { store: 'queues', value: NOTHING }],
+  ['queue', { store: 'queues', value: NO_VALUE }],
   ['part-open', { store: 'parts', value: TEXT }],
   ['part-freeze', { store: 'parts', value: TEXT }],
   ['part-take', { store: 'parts', value: TEXT }],
@@ -49,44 +52,44 @@ export function operationsOf(store: StoreName): readonly string[] {
   return [...OPERATIONS].flatMap(([name, operation]) => (operation.store === store ? [name] : []))
 }
 
-/** Null for an operation that no store has. */
+/** Returns null for an unknown operation. */
 export function storeOf(f: string): StoreName | null {
   return OPERATIONS.get(f)?.store ?? null
 }
 
-/** Whether the log must tell it the time. */
-export function isTimed(f: string): boolean {
+/** Whether the operation's log entry needs a timestamp. */
+export function needsLogTime(f: string): boolean {
   const store = storeOf(f)
   return store === 'locks' || store === 'queues'
 }
 
-/** Whether there is such an operation, and the value has the shape that it takes. */
+/** Whether `f` is a known operation and `value` is a valid operand for it. */
 export function isOperand(f: string, value: unknown): value is OperationValue {
-  return OPERATIONS.get(f)?.value.fits(value) === true
+  return OPERATIONS.get(f)?.value.accepts(value) === true
 }
 
-/** `done takes a receipt like 1.1` */
-export function wantedBy(f: string): string {
-  return `${f} takes ${OPERATIONS.get(f)?.value.like ?? 'nothing'}`
+/** Returns a message such as `done takes a receipt like 1.1`. */
+export function describeOperand(f: string): string {
+  return `${f} takes ${OPERATIONS.get(f)?.value.description ?? 'nothing'}`
 }
 
-/** Whole milliseconds of a duration as text, `5s`; 0 for what is none. */
-export function spanOf(value: OperationValue): number {
+/** Parses a duration such as `5s` to whole milliseconds; returns 0 if it is malformed. */
+export function durationMsOf(value: OperationValue): number {
   return typeof value === 'string' ? Math.ceil(parseDuration(value) ?? 0) : 0
 }
 
-/** Of a job, each time that it is taken: `3.2` for the second time of job 3. */
-export interface Receipt {
+/** Identifies one delivery of a job: `3.2` is the second delivery of job 3. */
+export interface JobReceipt {
   readonly id: number
   readonly taken: number
 }
 
-export function receiptOf({ id, taken }: Receipt): string {
+export function formatReceipt({ id, taken }: JobReceipt): string {
   return `${id}.${taken}`
 }
 
-/** Null for what is none. */
-export function readReceipt(value: unknown): Receipt | null {
+/** Returns null if the value is not a receipt. */
+export function parseReceipt(value: unknown): JobReceipt | null {
   const match = typeof value === 'string' ? /^([1-9]\d{0,14})\.([1-9]\d{0,14})$/.exec(value) : null
   return match === null ? null : { id: Number(match[1]), taken: Number(match[2]) }
 }

@@ -1,61 +1,61 @@
-/** A snapshot as bytes: sections of rows, cut into parts that are small enough to be stored and sent one by one. */
+/** Encodes a snapshot, made of named sections of rows, into parts that are small enough to store and send one by one. */
 import { assert } from '../../../machine/assert.ts'
-import { decode, encodeBriefly } from '../../../machine/codec.ts'
-import type { Row } from '../state-machine.ts'
+import { decode, encodeTransient } from '../../../machine/codec.ts'
+import type { SnapshotRow } from '../state-machine.ts'
 
-export interface Section {
+export interface SnapshotSection {
   readonly name: string
-  readonly rows: Iterable<Row>
+  readonly rows: Iterable<SnapshotRow>
 }
 
-/** A part is larger only if a single row is. */
-export const PART_BYTES = 16 * 1_024
-/** MessagePack writes a list as this byte, its length in four bytes, and its items side by side. */
-const LIST = 0xdd
+/** A part exceeds this size only if a single row does. */
+export const SNAPSHOT_PART_BYTES = 16 * 1_024
+/** A MessagePack array is this byte, a four-byte length, and then the encoded items. */
+const MSGPACK_ARRAY32 = 0xdd
 const HEADER_BYTES = 5
 
-/** Each part is a list: the name of a section, then its rows; a section may go on in the next part. Made one at a time, as they are asked for. */
-export function* packed(sections: Iterable<Section>): Generator<Uint8Array, void> {
+/** Lazily encodes each part as an array of section names and rows. A section may continue in the next part. */
+export function* encodeSections(sections: Iterable<SnapshotSection>): Generator<Uint8Array, void> {
   let items: Uint8Array[] = []
   let bytes = HEADER_BYTES
-  for (const item of itemsOf(sections)) {
-    const encoded = encodeBriefly(item)
-    if (items.length > 0 && bytes + encoded.length > PART_BYTES) {
-      yield listOf(items, bytes)
+  for (const item of flattenSections(sections)) {
+    const encoded = encodeTransient(item)
+    if (items.length > 0 && bytes + encoded.length > SNAPSHOT_PART_BYTES) {
+      yield encodeArray(items, bytes)
       items = []
       bytes = HEADER_BYTES
     }
     items.push(encoded)
     bytes += encoded.length
   }
-  if (items.length > 0) yield listOf(items, bytes)
+  if (items.length > 0) yield encodeArray(items, bytes)
 }
 
-/** The sections again, read as they are asked for: all rows of one before the next. */
-export function* unpacked(parts: Iterable<Uint8Array>): Generator<Section, void> {
-  const items = itemsIn(parts)
+/** Lazily decodes the sections. The caller must consume all rows of a section before it requests the next. */
+export function* decodeSections(parts: Iterable<Uint8Array>): Generator<SnapshotSection, void> {
+  const items = decodeItems(parts)
   let next = items.next()
   while (next.done !== true) {
     const name = next.value
     assert(typeof name === 'string', 'a snapshot has rows outside its sections')
-    let taken = false
-    const rows = function* (): Generator<Row, void> {
+    let isConsumed = false
+    const rows = function* (): Generator<SnapshotRow, void> {
       for (next = items.next(); next.done !== true && Array.isArray(next.value); next = items.next()) yield next.value
-      taken = true
+      isConsumed = true
     }
     yield { name, rows: rows() }
-    assert(taken, `the rows of ${name} are read before the next section`)
+    assert(isConsumed, `the rows of ${name} are read before the next section`)
   }
 }
 
-function* itemsOf(sections: Iterable<Section>): Generator<string | Row, void> {
+function* flattenSections(sections: Iterable<SnapshotSection>): Generator<string | SnapshotRow, void> {
   for (const { name, rows } of sections) {
     yield name
     yield* rows
   }
 }
 
-function* itemsIn(parts: Iterable<Uint8Array>): Generator<unknown, void> {
+function* decodeItems(parts: Iterable<Uint8Array>): Generator<unknown, void> {
   for (const part of parts) {
     const items = decode(part)
     assert(Array.isArray(items), 'a part of a snapshot is readable')
@@ -63,10 +63,10 @@ function* itemsIn(parts: Iterable<Uint8Array>): Generator<unknown, void> {
   }
 }
 
-function listOf(items: readonly Uint8Array[], bytes: number): Uint8Array {
+function encodeArray(items: readonly Uint8Array[], bytes: number): Uint8Array {
   const out = new Uint8Array(bytes)
   new DataView(out.buffer).setUint32(1, items.length)
-  out[0] = LIST
+  out[0] = MSGPACK_ARRAY32
   let at = HEADER_BYTES
   for (const item of items) {
     out.set(item, at)

@@ -1,28 +1,27 @@
-/** One queue: jobs in the order in which they became free to take. */
+/** A single job queue, ordered by the time at which each job becomes available. */
 import type { EndpointId } from '../../../machine/contract.ts'
-import type { Row } from '../state-machine.ts'
+import type { SnapshotRow } from '../state-machine.ts'
 import { SortedMap } from './sorted-map.ts'
 
-export interface Job {
+export interface QueuedJob {
   readonly id: number
   readonly text: string
-  /** In the log's time: nobody may take it before. When it was put in, or the end of the time of whoever took it last. */
+  /** Log time from which the job may be taken: its push time, or the end of its last visibility timeout. */
   readonly freeMs: number
-  /** How often it was taken. */
+  /** Number of times the job was taken. */
   readonly taken: number
-  /** Who took it last. */
+  /** The client that took the job last. */
   readonly worker: EndpointId | null
 }
 
-/** Numbers as texts that sort like them; both kinds stay below 2^53. */
+/** Zero-pads a number so that string order equals numeric order. Ids and times stay below 2^53. */
 const sortable = (count: number): string => String(count).padStart(16, '0')
-const placeOf = ({ freeMs, id }: Job): string => sortable(freeMs) + sortable(id)
+const orderKeyOf = ({ freeMs, id }: QueuedJob): string => sortable(freeMs) + sortable(id)
 
-export class Queue {
-  readonly #jobs = new SortedMap<Job>()
-  /** By when they are free, the oldest first. */
-  readonly #order = new SortedMap<Job>()
-  /** How many were ever put in, so that no number comes twice. */
+export class JobQueue {
+  readonly #jobs = new SortedMap<QueuedJob>()
+  readonly #byFreeTime = new SortedMap<QueuedJob>()
+  /** Number of jobs ever pushed, so that ids are never reused. */
   #count: number
 
   constructor(count = 0) {
@@ -33,44 +32,47 @@ export class Queue {
     return this.#jobs.size
   }
 
-  job(id: number): Job | undefined {
+  job(id: number): QueuedJob | undefined {
     return this.#jobs.get(sortable(id))
   }
 
-  push(text: string, freeMs: number): Job {
+  push(text: string, freeMs: number): QueuedJob {
     this.#count++
     const job = { id: this.#count, text, freeMs, taken: 0, worker: null }
     this.put(job)
     return job
   }
 
-  /** The job that has been free for longest. */
-  firstFree(atMs: number): Job | undefined {
-    const first = this.#order.firstFrom('')?.value
+  /** Returns the job that has been available for longest. */
+  firstAvailable(atMs: number): QueuedJob | undefined {
+    const first = this.#byFreeTime.firstFrom('')?.value
     return first !== undefined && first.freeMs <= atMs ? first : undefined
   }
 
-  /** In place of what it was, or anew. */
-  put(job: Job): void {
+  /** Inserts the job, or replaces the one with the same id. */
+  put(job: QueuedJob): void {
     this.remove(job.id)
     this.#jobs.set(sortable(job.id), job)
-    this.#order.set(placeOf(job), job)
+    this.#byFreeTime.set(orderKeyOf(job), job)
   }
 
   remove(id: number): void {
     const job = this.job(id)
     if (job === undefined) return
     this.#jobs.delete(sortable(id))
-    this.#order.delete(placeOf(job))
+    this.#byFreeTime.delete(orderKeyOf(job))
   }
 
-  /** As it is now: in the order in which jobs become free. */
-  frozen(): { readonly count: number; readonly jobs: Iterable<Row> } {
-    return { count: this.#count, jobs: this.#order.frozen((_, { id, text, freeMs, taken, worker }) => [id, text, freeMs, taken, worker]) }
+  /** Returns a point-in-time view of the jobs, in the order in which they become available. */
+  snapshot(): { readonly count: number; readonly jobs: Iterable<SnapshotRow> } {
+    return {
+      count: this.#count,
+      jobs: this.#byFreeTime.snapshot((_, { id, text, freeMs, taken, worker }) => [id, text, freeMs, taken, worker]),
+    }
   }
 
-  /** Those that are free come first. */
-  jobs(): Iterable<Job> {
-    return this.#order.values()
+  /** Iterates over the jobs, available ones first. */
+  jobs(): Iterable<QueuedJob> {
+    return this.#byFreeTime.values()
   }
 }

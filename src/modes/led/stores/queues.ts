@@ -1,107 +1,108 @@
 /**
- * Queues that give out each job at least once: whoever takes one has it for some time, and if it is not done by then, the next one gets it. A job
- * that was done in time comes once; one whose worker died or was slow comes again.
+ * The queue state machine, with at-least-once delivery. A taken job is hidden for a visibility timeout, and is delivered again if its
+ * worker has not completed it by then.
  */
 import { AssertionFailed } from '../../../machine/assert.ts'
 import { formatDuration } from '../../../machine/units.ts'
-import type { Change, Row, StateMachine, StoreAnswer } from '../state-machine.ts'
-import { readReceipt, receiptOf, spanOf } from './operations.ts'
-import { type Job, Queue } from './queue.ts'
+import type { SnapshotRow, StateMachine, StoreCommand, StoreResponse } from '../state-machine.ts'
+import { durationMsOf, formatReceipt, parseReceipt } from './operations.ts'
+import { JobQueue, type QueuedJob } from './queue.ts'
 import { SortedMap } from './sorted-map.ts'
 
-/** Jobs that one look shows. */
-const MOST_SHOWN = 20
+const MAX_LISTED_JOBS = 20
 
-export class Queues implements StateMachine {
-  readonly #queues = new SortedMap<Queue>()
+export class QueueStore implements StateMachine {
+  readonly #queues = new SortedMap<JobQueue>()
   readonly #bug: string
 
   constructor(bug: string) {
     this.#bug = bug
   }
 
-  apply(change: Change): StoreAnswer {
-    const queue = this.#queues.get(change.key) ?? new Queue()
-    switch (change.f) {
+  apply(command: StoreCommand): StoreResponse {
+    const queue = this.#queues.get(command.key) ?? new JobQueue()
+    switch (command.f) {
       case 'push': {
-        this.#queues.set(change.key, queue)
-        const { id } = queue.push(String(change.value), change.atMs)
-        return { status: 'ok', value: `job ${id}`, facts: { atMs: change.atMs, job: id } }
+        this.#queues.set(command.key, queue)
+        const { id } = queue.push(String(command.value), command.atMs)
+        return { status: 'ok', value: `job ${id}`, facts: { atMs: command.atMs, job: id } }
       }
       case 'take':
-        return take(queue, change, this.#bug)
+        return takeJob(queue, command, this.#bug)
       case 'done':
-        return done(queue, change)
+        return completeJob(queue, command)
       case 'queue':
-        return this.read(change.key, change.atMs)
+        return this.read(command.key, command.atMs)
       default:
-        throw new AssertionFailed(`queues have no operation ${change.f}`)
+        throw new AssertionFailed(`queues have no operation ${command.f}`)
     }
   }
 
-  read(key: string, atMs: number): StoreAnswer {
-    return look(this.#queues.get(key) ?? new Queue(), atMs)
+  read(key: string, atMs: number): StoreResponse {
+    return describeQueue(this.#queues.get(key) ?? new JobQueue(), atMs)
   }
 
-  /** A row with its name and count for each queue, and after it one for each of its jobs. */
-  snapshot(): Iterable<Row> {
-    return rowsOf(Array.from(this.#queues.frozen((name, queue) => ({ name, ...queue.frozen() }))))
+  /** Each queue is one row with its name and job counter, followed by one row per job. */
+  snapshot(): Iterable<SnapshotRow> {
+    return rowsOf(Array.from(this.#queues.snapshot((name, queue) => ({ name, ...queue.snapshot() }))))
   }
 
-  restore(rows: Iterable<Row>): void {
+  restore(rows: Iterable<SnapshotRow>): void {
     this.#queues.clear()
-    let queue = new Queue()
+    let queue = new JobQueue()
     for (const [first, second, ...rest] of rows) {
       if (typeof first === 'string') {
-        queue = new Queue(Number(second))
+        queue = new JobQueue(Number(second))
         this.#queues.set(first, queue)
         continue
       }
       const [freeMs, taken, worker] = rest
-      const who = worker === null ? null : String(worker)
-      queue.put({ id: Number(first), text: String(second), freeMs: Number(freeMs), taken: Number(taken), worker: who })
+      const workerId = worker === null ? null : String(worker)
+      queue.put({ id: Number(first), text: String(second), freeMs: Number(freeMs), taken: Number(taken), worker: workerId })
     }
   }
 }
 
-function* rowsOf(queues: readonly { readonly name: string; readonly count: number; readonly jobs: Iterable<Row> }[]): Generator<Row, void> {
+function* rowsOf(
+  queues: readonly { readonly name: string; readonly count: number; readonly jobs: Iterable<SnapshotRow> }[],
+): Generator<SnapshotRow, void> {
   for (const { name, count, jobs } of queues) {
     yield [name, count]
     yield* jobs
   }
 }
 
-function take(queue: Queue, { client, value, atMs }: Change, bug: string): StoreAnswer {
-  const free = queue.firstFree(atMs)
+function takeJob(queue: JobQueue, { client, value, atMs }: StoreCommand, bug: string): StoreResponse {
+  const free = queue.firstAvailable(atMs)
   if (free === undefined) return { status: 'ok', value: 'none', facts: { atMs } }
-  const job: Job = { ...free, freeMs: atMs + spanOf(value), taken: free.taken + 1, worker: client }
+  const job: QueuedJob = { ...free, freeMs: atMs + durationMsOf(value), taken: free.taken + 1, worker: client }
   if (bug === 'lost-job') queue.remove(job.id)
   else queue.put(job)
-  const receipt = receiptOf(job)
+  const receipt = formatReceipt(job)
   const facts = { atMs, job: job.id, receipt, text: job.text, untilMs: job.freeMs }
   return { status: 'ok', value: `receipt ${receipt}: ${job.text}`, facts }
 }
 
-function done(queue: Queue, { value, atMs }: Change): StoreAnswer {
-  const { id, taken } = readReceipt(value) ?? { id: 0, taken: 0 }
+function completeJob(queue: JobQueue, { value, atMs }: StoreCommand): StoreResponse {
+  const { id, taken } = parseReceipt(value) ?? { id: 0, taken: 0 }
   const job = queue.job(id)
   const facts = { atMs, job: id }
   if (job === undefined) return { status: 'no-job', value: null, why: `job ${id} is done already, or never was there`, facts }
   if (taken > job.taken) return { status: 'old-receipt', value: null, why: `job ${id} was never given out with receipt ${value}`, facts }
-  // Late is right as long as nobody else has it.
+  // A late completion is accepted as long as the job has not been delivered again.
   if (job.taken !== taken)
-    return { status: 'old-receipt', value: null, why: `job ${id} was given out again: receipt ${receiptOf(job)}`, facts }
+    return { status: 'old-receipt', value: null, why: `job ${id} was given out again: receipt ${formatReceipt(job)}`, facts }
   queue.remove(id)
   return { status: 'ok', value: null, facts }
 }
 
-function look(queue: Queue, atMs: number): StoreAnswer {
+function describeQueue(queue: JobQueue, atMs: number): StoreResponse {
   const lines: string[] = []
   let waiting = 0
   for (const job of queue.jobs()) {
     if (job.freeMs <= atMs) waiting++
-    else if (lines.length >= MOST_SHOWN) break
-    if (lines.length < MOST_SHOWN) lines.push(lineOf(job, atMs))
+    else if (lines.length >= MAX_LISTED_JOBS) break
+    if (lines.length < MAX_LISTED_JOBS) lines.push(describeJob(job, atMs))
   }
   const more = queue.length - lines.length
   const head = `${queue.length} ${queue.length === 1 ? 'job' : 'jobs'}, ${waiting} free to take`
@@ -109,11 +110,11 @@ function look(queue: Queue, atMs: number): StoreAnswer {
   return { status: 'ok', value, facts: { atMs, jobs: queue.length, free: waiting } }
 }
 
-function lineOf(job: Job, atMs: number): string {
-  if (job.freeMs > atMs) return `${job.id} ${shown(job.text)}: ${job.worker} has it for ${formatDuration(job.freeMs - atMs)} more`
-  return `${job.id} ${shown(job.text)}${job.taken === 0 ? '' : `: ${job.worker} did not finish it`}`
+function describeJob(job: QueuedJob, atMs: number): string {
+  if (job.freeMs > atMs) return `${job.id} ${truncate(job.text)}: ${job.worker} has it for ${formatDuration(job.freeMs - atMs)} more`
+  return `${job.id} ${truncate(job.text)}${job.taken === 0 ? '' : `: ${job.worker} did not finish it`}`
 }
 
-function shown(text: string): string {
+function truncate(text: string): string {
   return text.length > 60 ? `${text.slice(0, 59)}…` : text
 }

@@ -1,16 +1,15 @@
 /**
- * Texts to values, in the order of their keys, with pictures of one moment: `frozen` costs next to nothing, and changes made later are not
- * in it. The order stands in blocks of entries; a block or an entry that a picture still shows is copied before it changes, once. Whoever reads
- * or changes a known key meets neither: that costs what it costs in a plain Map.
+ * A string-keyed sorted map with cheap copy-on-write snapshots. Entries are ordered in blocks; a block or entry that a snapshot still
+ * references is copied once before it changes. Reading or updating an existing key otherwise costs the same as in a plain Map.
  */
 
-/** A new key moves half a block on average; a picture copies one reference a block. */
-const MOST_IN_BLOCK = 256
+/** A trade-off: an insert shifts half a block on average, and a snapshot copies one reference per block. */
+const MAX_BLOCK_ENTRIES = 256
 
 interface Entry<V> {
   readonly key: string
   value: V
-  /** Made since this many pictures were taken: older ones do not show it. */
+  /** The generation in which the entry was created. Older snapshots do not reference it. */
   readonly since: number
 }
 
@@ -21,9 +20,9 @@ interface Block<V> {
 
 export class SortedMap<V> {
   readonly #byKey = new Map<string, Entry<V>>()
-  /** None is empty. */
+  /** The blocks in key order. No block is empty. */
   #blocks: Block<V>[] = []
-  #pictures = 0
+  #generation = 0
 
   get size(): number {
     return this.#byKey.size
@@ -34,25 +33,25 @@ export class SortedMap<V> {
   }
 
   set(key: string, value: V): void {
-    const known = this.#byKey.get(key)
-    if (known?.since === this.#pictures) {
-      known.value = value
+    const existing = this.#byKey.get(key)
+    if (existing?.since === this.#generation) {
+      existing.value = value
       return
     }
-    const entry = { key, value, since: this.#pictures }
+    const entry = { key, value, since: this.#generation }
     this.#byKey.set(key, entry)
     const index = this.#blockOf(key)
-    const { entries } = this.#own(index)
-    const at = placeOf(entries, key)
-    entries.splice(at, known === undefined ? 0 : 1, entry)
-    if (entries.length > MOST_IN_BLOCK) this.#split(index, at)
+    const { entries } = this.#writableBlock(index)
+    const at = lowerBound(entries, key)
+    entries.splice(at, existing === undefined ? 0 : 1, entry)
+    if (entries.length > MAX_BLOCK_ENTRIES) this.#split(index, at)
   }
 
   delete(key: string): boolean {
     if (!this.#byKey.delete(key)) return false
     const index = this.#blockOf(key)
-    const { entries } = this.#own(index)
-    entries.splice(placeOf(entries, key), 1)
+    const { entries } = this.#writableBlock(index)
+    entries.splice(lowerBound(entries, key), 1)
     if (entries.length === 0) this.#blocks.splice(index, 1)
     return true
   }
@@ -62,25 +61,25 @@ export class SortedMap<V> {
     this.#blocks = []
   }
 
-  /** The first entry whose key is this one or comes after it. */
+  /** Returns the first entry whose key is greater than or equal to `key`. */
   firstFrom(key: string): { readonly key: string; readonly value: V } | undefined {
     const index = this.#blockOf(key)
     const entries = this.#blocks[index]?.entries ?? []
-    return entries[placeOf(entries, key)] ?? this.#blocks[index + 1]?.entries[0]
+    return entries[lowerBound(entries, key)] ?? this.#blocks[index + 1]?.entries[0]
   }
 
-  /** In order. The map must not change meanwhile. */
+  /** Iterates in key order. The map must not change during iteration. */
   *values(): Generator<V, void> {
     for (const { entries } of this.#blocks) for (const { value } of entries) yield value
   }
 
-  /** Every entry as it is now, in order, whenever it is looked at; as rows made then. */
-  frozen<R>(rowOf: (key: string, value: V) => R): Iterable<R> {
-    this.#pictures++
+  /** Returns a point-in-time view in key order. `rowOf` is applied lazily, during iteration. */
+  snapshot<R>(rowOf: (key: string, value: V) => R): Iterable<R> {
+    this.#generation++
     return rowsOf([...this.#blocks], rowOf)
   }
 
-  /** The block that has the key, or would get it: the last one that does not begin behind it. */
+  /** Returns the index of the block that holds the key or would receive it: the last block whose first key is not greater. */
   #blockOf(key: string): number {
     let low = 0
     let high = this.#blocks.length
@@ -92,25 +91,25 @@ export class SortedMap<V> {
     return Math.max(0, low - 1)
   }
 
-  /** The block at this place, to be changed. */
-  #own(index: number): Block<V> {
-    const known = this.#blocks[index]
-    if (known?.since === this.#pictures) return known
-    const block = { since: this.#pictures, entries: [...(known?.entries ?? [])] }
+  /** Returns the block at this index, copied first if a snapshot references it. */
+  #writableBlock(index: number): Block<V> {
+    const existing = this.#blocks[index]
+    if (existing?.since === this.#generation) return existing
+    const block = { since: this.#generation, entries: [...(existing?.entries ?? [])] }
     this.#blocks[index] = block
     return block
   }
 
-  /** In the middle; but what grows at its end, as a restore does, leaves full blocks behind. */
+  /** Splits a block in the middle, or at its end after an append, so that a restore in key order leaves full blocks. */
   #split(index: number, added: number): void {
-    const { since, entries } = this.#own(index)
+    const { since, entries } = this.#writableBlock(index)
     const at = added === entries.length - 1 ? added : entries.length >> 1
     this.#blocks.splice(index + 1, 0, { since, entries: entries.splice(at) })
   }
 }
 
-/** Where the key stands, or would. */
-function placeOf(entries: readonly { readonly key: string }[], key: string): number {
+/** Returns the index of the key, or its insertion point. */
+function lowerBound(entries: readonly { readonly key: string }[], key: string): number {
   let low = 0
   let high = entries.length
   while (low < high) {

@@ -1,64 +1,64 @@
-/** All stores of a Raft cluster as one: each operation goes to the store that has it, and a snapshot holds them all. */
+/** Combines the key-value, lock, queue and shard state machines: routes each operation to one of them, and snapshots them together. */
 import { assert } from '../../../machine/assert.ts'
-import type { Change, KeyOwner, StateMachine, StoreAnswer } from '../state-machine.ts'
-import { type Fence, whyFenced } from './fence.ts'
-import { Keys } from './keys.ts'
-import { Locks } from './locks.ts'
+import type { ShardOwner, StateMachine, StoreCommand, StoreResponse } from '../state-machine.ts'
+import { type Fence, fenceRejection } from './fence.ts'
+import { KvStore } from './keys.ts'
+import { LockStore } from './locks.ts'
 import { type StoreName, storeOf } from './operations.ts'
-import type { Section } from './parts.ts'
-import { Queues } from './queues.ts'
+import type { SnapshotSection } from './parts.ts'
+import { QueueStore } from './queues.ts'
 
-/** The keys are those of the group that it speaks for. */
-export type MakeOwner = (keys: Keys) => KeyOwner
+/** Creates the shard owner for a replica group's key-value store. */
+export type ShardOwnerFactory = (keys: KvStore) => ShardOwner
 
-export class Stores {
-  readonly #locks: Locks
-  /** Null where every node has every key. */
-  readonly #owner: KeyOwner | null
-  /** The names stand in snapshots. */
-  readonly #all: Readonly<Partial<Record<StoreName, StateMachine>>>
+export class CompositeStore {
+  readonly #locks: LockStore
+  /** Null in modes without sharding. */
+  readonly #owner: ShardOwner | null
+  /** The state machines by name. The names are part of the snapshot format. */
+  readonly #byName: Readonly<Partial<Record<StoreName, StateMachine>>>
   readonly #bug: string
 
-  constructor(bug: string, makeOwner: MakeOwner | null = null) {
-    const keys = new Keys()
+  constructor(bug: string, createOwner: ShardOwnerFactory | null = null) {
+    const keys = new KvStore()
     this.#bug = bug
-    this.#locks = new Locks(bug)
-    this.#owner = makeOwner?.(keys) ?? null
-    this.#all = { keys, locks: this.#locks, queues: new Queues(bug), ...(this.#owner !== null && { parts: this.#owner }) }
+    this.#locks = new LockStore(bug)
+    this.#owner = createOwner?.(keys) ?? null
+    this.#byName = { keys, locks: this.#locks, queues: new QueueStore(bug), ...(this.#owner !== null && { parts: this.#owner }) }
   }
 
-  apply(change: Change, fence: Fence | null): StoreAnswer {
-    const name = storeOf(change.f)
-    assert(name !== null, () => `no store has the operation ${change.f}`)
-    const why = fence === null ? null : whyFenced(fence, this.#locks.newest(fence.lock))
+  apply(command: StoreCommand, fence: Fence | null): StoreResponse {
+    const name = storeOf(command.f)
+    assert(name !== null, () => `no store has the operation ${command.f}`)
+    const why = fence === null ? null : fenceRejection(fence, this.#locks.newestToken(fence.lock))
     const facts = fence === null ? null : { facts: { lock: fence.lock, token: fence.token } }
     if (why !== null && this.#bug !== 'no-fence') return { status: 'old-token', value: null, why, ...facts }
-    const instead = name === 'keys' ? (this.#owner?.instead(change) ?? null) : null
-    if (instead !== null) return instead
-    const own = this.#store(name).apply(change)
-    const answer = facts === null ? own : { ...own, ...facts }
-    if (name === 'keys') this.#owner?.ran(change, answer)
-    return answer
+    const intercepted = name === 'keys' ? (this.#owner?.intercept(command) ?? null) : null
+    if (intercepted !== null) return intercepted
+    const result = this.#store(name).apply(command)
+    const response = facts === null ? result : { ...result, ...facts }
+    if (name === 'keys') this.#owner?.recordApplied(command, response)
+    return response
   }
 
-  read(store: StoreName, key: string, atMs: number): StoreAnswer {
-    const instead = store === 'keys' ? (this.#owner?.lacks(key) ?? null) : null
-    return instead ?? this.#store(store).read(key, atMs)
+  read(store: StoreName, key: string, atMs: number): StoreResponse {
+    const intercepted = store === 'keys' ? (this.#owner?.interceptRead(key) ?? null) : null
+    return intercepted ?? this.#store(store).read(key, atMs)
   }
 
   #store(name: StoreName): StateMachine {
-    const store = this.#all[name]
+    const store = this.#byName[name]
     assert(store !== undefined, () => `there is no store ${name} here`)
     return store
   }
 
-  snapshot(): readonly Section[] {
-    return Object.entries(this.#all).map(([name, store]) => ({ name, rows: store.snapshot() }))
+  snapshot(): readonly SnapshotSection[] {
+    return Object.entries(this.#byName).map(([name, store]) => ({ name, rows: store.snapshot() }))
   }
 
-  /** A store that the snapshot does not know is empty afterwards. */
-  restore(sections: Iterable<Section>): void {
-    const stores = new Map<string, StateMachine>(Object.entries(this.#all))
+  /** A state machine that has no section in the snapshot is left empty. */
+  restore(sections: Iterable<SnapshotSection>): void {
+    const stores = new Map<string, StateMachine>(Object.entries(this.#byName))
     for (const store of stores.values()) store.restore([])
     for (const { name, rows } of sections) {
       const store = stores.get(name)

@@ -1,6 +1,6 @@
 /**
- * The client of the store in shards, and of its tables. An operation on a table is several on keys: each is done by a client of its own for as long as it
- * takes, so that groups are asked at the same time, and the slowest decides when the answer is there.
+ * The client of sharded mode, which adds table statements to the key-value client. A statement is scattered as key operations over parallel
+ * sub-clients (lanes), so its latency is that of the slowest group.
  */
 import {
   type Control,
@@ -13,67 +13,69 @@ import {
   type Output,
   type StepInput,
 } from '../../../machine/contract.ts'
-import { SubClient } from '../../led/sub-client.ts'
-import type { ClientRoleOptions } from '../../mode.ts'
-import { ALWAYS_ONCE } from '../../rpc.ts'
+import { EmbeddedClient } from '../../led/sub-client.ts'
+import type { ClientMachineOptions } from '../../mode.ts'
+import { AT_MOST_ONCE_SETTINGS } from '../../rpc.ts'
 import { ShardClient } from '../client.ts'
-import { ORDERS, parseTold } from '../messages.ts'
-import { isDirectory, type Placement, placeOf } from '../placement.ts'
-import { readOptions } from '../settings.ts'
-import { NO_MAP, partAt, type ShardMap } from '../shard-map.ts'
-import { allRowsKey, asksForAllRows } from './keys.ts'
-import { tableNamed, tableNames } from './known.ts'
-import { workOf } from './operations.ts'
-import { readRecord } from './record.ts'
+import { MAP_CHANGE_OPERATIONS, parseControllerReply } from '../messages.ts'
+import { isDirectoryPlacement, keyPosition, type Placement } from '../placement.ts'
+import { parseShardOptions } from '../settings.ts'
+import { EMPTY_SHARD_MAP, type ShardMap, shardAt } from '../shard-map.ts'
+import { fragmentScanKey, isFragmentScanKey } from './keys.ts'
+import { findTable, tableNames } from './known.ts'
+import { STATEMENT_RUNNERS } from './operations.ts'
+import { parseRowRecord } from './record.ts'
 import { tableOfKey, whyReserved } from './reserved-keys.ts'
 import { isTableOperation, type TableOperation } from './schema.ts'
-import { type Answer, type Ask, refused, type Scene, type Work } from './work.ts'
+import { type FragmentRequest, type StatementContext, type StatementResult, type StatementRun, statementFailure } from './work.ts'
 
-/** A map that this client has is as good as one that comes from a controller. */
-const FROM = 'v0'
+/** A new lane is given the cached shard map as if this controller had sent it. */
+const MAP_SENDER = 'v0'
 
-interface Asked {
+interface QueuedStatement {
   readonly operation: Operation
   readonly f: TableOperation
 }
 
-interface Job {
+interface ActiveStatement {
   readonly operation: Operation
   readonly deadlineUs: number
-  readonly work: Work
-  /** Of the step that is under way, in the order of its questions. */
-  answers: (Answer | null)[]
+  readonly work: StatementRun
+  /** The results of the current round, in request order; null while outstanding. */
+  answers: (StatementResult | null)[]
 }
 
 export class TableClient implements Machine {
-  readonly #options: ClientRoleOptions
+  readonly #options: ClientMachineOptions
   readonly #placement: Placement
-  readonly #keys: ShardClient
-  /** Each asks one fragment at a time. */
-  readonly #lanes: SubClient[] = []
-  readonly #queue: Asked[] = []
-  /** The ids of `get` operations under way that read the key of a row. */
+  readonly #keyClient: ShardClient
+  /** Sub-clients, each with at most one fragment request in flight. */
+  readonly #lanes: EmbeddedClient[] = []
+  readonly #queue: QueuedStatement[] = []
   readonly #rowReads = new Set<number>()
-  #job: Job | null = null
-  #map: ShardMap = NO_MAP
+  #active: ActiveStatement | null = null
+  #map: ShardMap = EMPTY_SHARD_MAP
   #reach: Extract<Control, { type: 'reach' }>['nodes'] = null
-  #life = 1
-  #asked = 0
+  #incarnation = 1
+  #lastRequestId = 0
   #nowUs = 0
   #output: Output = emptyOutput()
 
-  constructor(options: ClientRoleOptions) {
+  constructor(options: ClientMachineOptions) {
     this.#options = options
-    this.#placement = readOptions(options.settings).placement
-    this.#keys = new ShardClient(options)
+    this.#placement = parseShardOptions(options.settings).placement
+    this.#keyClient = new ShardClient(options)
   }
 
   step({ nowUs, wallMs, inputs }: StepInput): Output {
     this.#nowUs = nowUs
-    // Taking an input may refuse an operation at once.
+    // Reset the output first, because handling an input may refuse an operation at once.
     this.#output = emptyOutput()
-    const ofKeys = this.#keys.step({ nowUs, wallMs, inputs: inputs.filter((input) => !this.#take(input)) })
-    const output = { ...ofKeys, results: [...this.#output.results, ...ofKeys.results.map((result) => this.#shown(result))] }
+    const keyOutput = this.#keyClient.step({ nowUs, wallMs, inputs: inputs.filter((input) => !this.#interceptInput(input)) })
+    const output = {
+      ...keyOutput,
+      results: [...this.#output.results, ...keyOutput.results.map((result) => this.#stripRowMetadata(result))],
+    }
     this.#output = output
     this.#work()
     output.deadlineUs = Math.min(output.deadlineUs, ...this.#lanes.map((lane) => lane.deadlineUs))
@@ -81,136 +83,135 @@ export class TableClient implements Machine {
   }
 
   inspect(query: InspectQuery): unknown {
-    return this.#keys.inspect(query)
+    return this.#keyClient.inspect(query)
   }
 
-  /** True: nobody else needs it. */
-  #take(input: Input): boolean {
-    if (input.kind === 'start') this.#life = input.incarnation
-    if (input.kind === 'message') this.#hear(input.from, input.message)
+  /** Returns true if the input was consumed and must not reach the key-value client. */
+  #interceptInput(input: Input): boolean {
+    if (input.kind === 'start') this.#incarnation = input.incarnation
+    if (input.kind === 'message') this.#onMessage(input.from, input.message)
     if (input.kind !== 'control') return false
     const { control } = input
     if (control.type === 'reach') {
       this.#reach = control.nodes
-      for (const lane of this.#lanes) lane.reach(control.nodes)
+      for (const lane of this.#lanes) lane.setReachable(control.nodes)
     }
     if (control.type !== 'invoke') return false
-    if (!isTableOperation(control.operation.f)) return this.#guard(control.operation)
+    if (!isTableOperation(control.operation.f)) return this.#refuseReservedKey(control.operation)
     this.#queue.push({ operation: control.operation, f: control.operation.f })
     return true
   }
 
-  /** True if an operation on a key was refused because the key belongs to tables. */
-  #guard(operation: Operation): boolean {
+  #refuseReservedKey(operation: Operation): boolean {
     const { id, f, key } = operation
-    if (ORDERS.some((name) => name === f)) return false
+    if (MAP_CHANGE_OPERATIONS.some((name) => name === f)) return false
     const why = whyReserved(operation, this.#options.settings)
-    if (why !== null) this.#end(operation, refused('refused', why))
-    else if (tableOfKey(key, this.#options.settings) !== null && !asksForAllRows(key)) this.#rowReads.add(id)
+    if (why !== null) this.#finish(operation, statementFailure('refused', why))
+    else if (tableOfKey(key, this.#options.settings) !== null && !isFragmentScanKey(key)) this.#rowReads.add(id)
     return why !== null
   }
 
-  /** `get` of a row shows its columns without the bookkeeping, and nothing for a tombstone. */
-  #shown(result: OperationResult): OperationResult {
+  /** A `get` of a row returns its columns without the metadata, and null for a tombstone. */
+  #stripRowMetadata(result: OperationResult): OperationResult {
     const isRow = this.#rowReads.delete(result.id)
-    return isRow && typeof result.value === 'string' ? { ...result, value: readRecord(result.value).columns } : result
+    return isRow && typeof result.value === 'string' ? { ...result, value: parseRowRecord(result.value).columns } : result
   }
 
-  #hear(from: string, message: unknown): void {
-    const told = parseTold(message)
-    if (told?.type === 'shard-map' && told.map.version > this.#map.version) this.#map = told.map
-    for (const lane of this.#lanes) lane.hear(from, message)
+  #onMessage(from: string, message: unknown): void {
+    const reply = parseControllerReply(message)
+    if (reply?.type === 'shard-map' && reply.map.version > this.#map.version) this.#map = reply.map
+    for (const lane of this.#lanes) lane.receive(from, message)
   }
 
   #work(): void {
     for (;;) {
-      if (this.#job === null) {
+      if (this.#active === null) {
         const next = this.#queue.shift()
-        if (next !== undefined) this.#begin(next)
+        if (next !== undefined) this.#startStatement(next)
       }
-      const isNews = this.#runLanes()
-      const job = this.#job
-      if (job?.answers.every((answer) => answer !== null)) this.#answered(job)
-      else if (!isNews && (job !== null || this.#queue.length === 0)) return
+      const hasProgress = this.#runLanes()
+      const active = this.#active
+      if (active?.answers.every((answer) => answer !== null)) this.#onRoundComplete(active)
+      else if (!hasProgress && (active !== null || this.#queue.length === 0)) return
     }
   }
 
-  #answered(job: Job): void {
-    const answers = job.answers.flatMap((one) => one ?? [])
+  #onRoundComplete(active: ActiveStatement): void {
+    const answers = active.answers.flatMap((answer) => answer ?? [])
     const [first] = answers
-    // Nobody was asked, so there is nothing to put together.
+    // Without a shard map no group was contacted, so report that error directly.
     if (first !== undefined && answers.every(({ code }) => code === 'no-map')) {
-      this.#job = null
-      this.#end(job.operation, first)
-    } else this.#goOn(job, () => job.work.next(answers))
+      this.#active = null
+      this.#finish(active.operation, first)
+    } else this.#advance(active, () => active.work.next(answers))
   }
 
-  #begin({ operation, f }: Asked): void {
-    if (isDirectory(this.#placement)) {
+  #startStatement({ operation, f }: QueuedStatement): void {
+    if (isDirectoryPlacement(this.#placement)) {
       const why = `placement=${this.#placement} puts each key in a part of its own, and the rows of a table need parts that hold many: use placement=slots`
-      this.#end(operation, { outcome: 'fail', code: 'unsupported', why })
+      this.#finish(operation, { outcome: 'fail', code: 'unsupported', why })
       return
     }
     const { settings } = this.#options
-    const table = tableNamed(operation.key, settings, this.#placement)
+    const table = findTable(operation.key, settings, this.#placement)
     if (table === null) {
       const why = `there is no table ${operation.key}; there are ${tableNames(settings).join(', ')}`
-      this.#end(operation, { outcome: 'fail', code: 'no-table', why })
+      this.#finish(operation, { outcome: 'fail', code: 'no-table', why })
       return
     }
-    const scene: Scene = {
+    const context: StatementContext = {
       table,
       bug: this.#options.bug ?? 'none',
-      partOf: (fragment) => partAt(this.#map, placeOf(allRowsKey(table, fragment), this.#placement)),
+      shardOf: (fragment) => shardAt(this.#map, keyPosition(fragmentScanKey(table, fragment), this.#placement)),
     }
     const text = typeof operation.value === 'string' ? operation.value : ''
-    const work = workOf[f](scene, text)
-    const job = { operation, deadlineUs: this.#nowUs + operation.timeoutUs, work, answers: [] }
-    this.#job = job
-    this.#goOn(job, () => work.next([]))
+    const work = STATEMENT_RUNNERS[f](context, text)
+    const active = { operation, deadlineUs: this.#nowUs + operation.timeoutUs, work, answers: [] }
+    this.#active = active
+    this.#advance(active, () => work.next([]))
   }
 
-  #goOn(job: Job, next: () => IteratorResult<readonly Ask[], Answer>): void {
+  #advance(active: ActiveStatement, next: () => IteratorResult<readonly FragmentRequest[], StatementResult>): void {
     const { done, value } = next()
     if (done === true) {
-      this.#job = null
-      this.#end(job.operation, value)
+      this.#active = null
+      this.#finish(active.operation, value)
       return
     }
-    job.answers = value.map(() => null)
-    const timeoutUs = job.deadlineUs - this.#nowUs
-    for (const [i, { f, key, value: asked }] of value.entries()) {
-      if (timeoutUs <= 0) job.answers[i] = { outcome: 'fail', code: 'timeout', why: 'no time was left to ask' }
-      else this.#lane(i).invoke({ id: ++this.#asked, f, key, value: asked, timeoutUs })
+    active.answers = value.map(() => null)
+    const timeoutUs = active.deadlineUs - this.#nowUs
+    for (const [i, { f, key, value: operand }] of value.entries()) {
+      if (timeoutUs <= 0) active.answers[i] = { outcome: 'fail', code: 'timeout', why: 'no time was left to ask' }
+      else this.#lane(i).invoke({ id: ++this.#lastRequestId, f, key, value: operand, timeoutUs })
     }
   }
 
-  #lane(i: number): SubClient {
-    const known = this.#lanes[i]
-    if (known !== undefined) return known
-    const settings = { ...this.#options.settings, ...ALWAYS_ONCE }
-    const lane = new SubClient(new ShardClient({ ...this.#options, settings }), this.#life)
-    if (this.#reach !== null) lane.reach(this.#reach)
-    if (this.#map.version > 0) lane.hear(FROM, { type: 'shard-map', map: this.#map })
+  #lane(i: number): EmbeddedClient {
+    const existing = this.#lanes[i]
+    if (existing !== undefined) return existing
+    const settings = { ...this.#options.settings, ...AT_MOST_ONCE_SETTINGS }
+    const lane = new EmbeddedClient(new ShardClient({ ...this.#options, settings }), this.#incarnation)
+    if (this.#reach !== null) lane.setReachable(this.#reach)
+    if (this.#map.version > 0) lane.receive(MAP_SENDER, { type: 'shard-map', map: this.#map })
     this.#lanes[i] = lane
     return lane
   }
 
-  /** True if one has answered. */
+  /** Steps the lanes. Returns true if any of them produced a result. */
   #runLanes(): boolean {
-    let isNews = false
+    let hasProgress = false
     for (const [i, lane] of this.#lanes.entries()) {
       const output = lane.step(this.#nowUs)
       this.#output.send.push(...(output?.send ?? []))
       for (const { id: _, attempts: __, ...answer } of output?.results ?? []) {
-        if (this.#job !== null) this.#job.answers[i] = answer
-        isNews = true
+        if (this.#active !== null) this.#active.answers[i] = answer
+        hasProgress = true
       }
     }
-    return isNews
+    return hasProgress
   }
 
-  #end({ id }: Operation, answer: Answer): void {
+  #finish({ id }: Operation, answer: StatementResult): void {
     this.#output.results.push({ id, attempts: 1, ...answer } satisfies OperationResult)
   }
 }

@@ -1,59 +1,78 @@
-/** The records of one row in the fragments that may have it: how they are read, and replaced by compare-and-set. */
-import { fits, MAX_KEY_BYTES } from '../../limits.ts'
-import { keyIn, rowKey } from './keys.ts'
-import { type RowRecord, readRecord, revised } from './record.ts'
-import type { Fragment } from './schema.ts'
-import { type Answer, type Ask, askedOf, refused, type Scene, type Steps, silentWords } from './work.ts'
+/** Reads a row's records from the fragments that may hold it, and replaces them by compare-and-set. */
+import { fitsInBytes, MAX_KEY_BYTES } from '../../limits.ts'
+import { normalizePrimaryKey, rowKey } from './keys.ts'
+import { encodeNextVersion, parseRowRecord, type RowRecord } from './record.ts'
+import type { TableFragment } from './schema.ts'
+import {
+  type FragmentRequest,
+  formatGroupsAsked,
+  formatUnanswered,
+  type StatementContext,
+  type StatementResult,
+  type StatementSteps,
+  statementFailure,
+} from './work.ts'
 
-/** What one fragment had under the key of a row when it was read. */
-export interface Copy extends RowRecord {
-  readonly fragment: Fragment
+/** A row's record as it was read from one fragment. */
+export interface RowCopy extends RowRecord {
+  readonly fragment: TableFragment
   readonly key: string
-  /** Exactly as stored; null for nothing. */
+  /** The raw stored value; null if the key is absent. */
   readonly text: string | null
 }
 
-export function copyOf({ fragment, key }: Pick<Ask, 'fragment' | 'key'>, text: string | null): Copy {
-  return { ...readRecord(text), fragment, key, text }
+export function rowCopyOf({ fragment, key }: Pick<FragmentRequest, 'fragment' | 'key'>, text: string | null): RowCopy {
+  return { ...parseRowRecord(text), fragment, key, text }
 }
 
-export function askRow({ table }: Scene, fragment: Fragment, key: string): Ask {
+export function rowReadRequest({ table }: StatementContext, fragment: TableFragment, key: string): FragmentRequest {
   return { fragment, f: 'get', key: rowKey(table, fragment, key), value: null }
 }
 
-export interface Reading {
-  /** Of the fragments that answered. */
-  readonly copies: readonly Copy[]
-  /** The answer for a write that cannot do without the other fragments; null if all answered. */
-  readonly silence: Answer | null
+export interface RowCopiesRead {
+  /** The records from the fragments that replied. */
+  readonly copies: readonly RowCopy[]
+  /** The error for a write that needs every fragment; null if all replied. */
+  readonly failure: StatementResult | null
 }
 
-export function* readCopies(scene: Scene, fragments: readonly Fragment[], key: string): Steps<Reading> {
-  const asks = fragments.map((fragment) => askRow(scene, fragment, key))
-  const answers = yield asks
-  const copies = asks.flatMap((ask, i) => (answers[i]?.outcome === 'ok' ? [copyOf(ask, answers[i]?.value ?? null)] : []))
+export function* readRowCopies(context: StatementContext, fragments: readonly TableFragment[], key: string): StatementSteps<RowCopiesRead> {
+  const requests = fragments.map((fragment) => rowReadRequest(context, fragment, key))
+  const answers = yield requests
+  const copies = requests.flatMap((request, i) => (answers[i]?.outcome === 'ok' ? [rowCopyOf(request, answers[i]?.value ?? null)] : []))
   const silent = fragments.filter((_, i) => answers[i]?.outcome !== 'ok')
-  if (silent.length === 0) return { copies, silence: null }
-  const why = `${silentWords(scene, silent, answers)}, so nothing was changed (${askedOf(scene, fragments)})`
-  return { copies, silence: refused('no-answer', why) }
+  if (silent.length === 0) return { copies, failure: null }
+  const why = `${formatUnanswered(context, silent, answers)}, so nothing was changed (${formatGroupsAsked(context, fragments)})`
+  return { copies, failure: statementFailure('no-answer', why) }
 }
 
-/** Succeeds only if nobody else has written the record since it was read. */
-export function replace(copy: Copy, changes: Parameters<typeof revised>[1]): Ask & { readonly value: readonly [string | null, string] } {
-  return { fragment: copy.fragment, f: 'cas', key: copy.key, value: [copy.text, revised(copy, changes)] }
+/** Builds a compare-and-set that succeeds only if the record is unchanged since it was read. */
+export function casRequest(
+  copy: RowCopy,
+  changes: Parameters<typeof encodeNextVersion>[1],
+): FragmentRequest & { readonly value: readonly [string | null, string] } {
+  return { fragment: copy.fragment, f: 'cas', key: copy.key, value: [copy.text, encodeNextVersion(copy, changes)] }
 }
 
 /** Rows are stored under composed keys (NFC). Earlier versions stored a key as it was typed, so one with accents may be there decomposed (NFD). */
-export function spellingsOf({ table }: Scene, key: string): readonly string[] {
-  const decomposed = keyIn('NFD', key)
-  const isPossible = decomposed !== key && table.fragments.some((fragment) => fits(rowKey(table, fragment, decomposed), MAX_KEY_BYTES))
+export function keySpellingsOf({ table }: StatementContext, key: string): readonly string[] {
+  const decomposed = normalizePrimaryKey('NFD', key)
+  const isPossible =
+    decomposed !== key && table.fragments.some((fragment) => fitsInBytes(rowKey(table, fragment, decomposed), MAX_KEY_BYTES))
   return isPossible ? [key, decomposed] : [key]
 }
 
-/** The spelling of the key that a write must use, or its answer if a fragment is silent. Only a key with accents costs a read. */
-export function* storedKey(scene: Scene, fragments: readonly Fragment[], key: string): Steps<string | Answer> {
-  const [, decomposed] = spellingsOf(scene, key)
+/**
+ * Returns the Unicode form of the key that a write must use, or an error if a fragment does not reply. Only a key with accents costs a
+ * read.
+ */
+export function* findStoredKey(
+  context: StatementContext,
+  fragments: readonly TableFragment[],
+  key: string,
+): StatementSteps<string | StatementResult> {
+  const [, decomposed] = keySpellingsOf(context, key)
   if (decomposed === undefined) return key
-  const { copies, silence } = yield* readCopies(scene, fragments, decomposed)
-  return copies.some(({ text }) => text !== null) ? decomposed : (silence ?? key)
+  const { copies, failure } = yield* readRowCopies(context, fragments, decomposed)
+  return copies.some(({ text }) => text !== null) ? decomposed : (failure ?? key)
 }

@@ -1,60 +1,60 @@
-/** What a group adds to the store of keys for tables: it can be asked for all rows of a fragment at once. Every change is an ordinary one. */
+/** Wraps a group's shard state machine so that one read can return all rows of a table fragment. Writes pass through unchanged. */
 
-import type { Change, KeyOwner, Row, StoreAnswer } from '../../led/state-machine.ts'
-import type { Keys } from '../../led/stores/keys.ts'
-import { fits, MAX_VALUE_BYTES } from '../../limits.ts'
-import { asksForAllRows } from './keys.ts'
-import { readRecord } from './record.ts'
-import { valueText } from './words.ts'
+import type { ShardOwner, SnapshotRow, StoreCommand, StoreResponse } from '../../led/state-machine.ts'
+import type { KvStore } from '../../led/stores/keys.ts'
+import { fitsInBytes, MAX_VALUE_BYTES } from '../../limits.ts'
+import { isFragmentScanKey } from './keys.ts'
+import { parseRowRecord } from './record.ts'
+import { formatFieldValue } from './words.ts'
 
-export class FragmentReader implements KeyOwner {
-  readonly #owner: KeyOwner
-  readonly #keys: Keys
+export class FragmentScanner implements ShardOwner {
+  readonly #owner: ShardOwner
+  readonly #keys: KvStore
 
-  constructor(owner: KeyOwner, keys: Keys) {
+  constructor(owner: ShardOwner, keys: KvStore) {
     this.#owner = owner
     this.#keys = keys
   }
 
-  lacks(key: string): StoreAnswer | null {
-    return this.#owner.lacks(key) ?? (asksForAllRows(key) ? this.#allRows(key) : null)
+  interceptRead(key: string): StoreResponse | null {
+    return this.#owner.interceptRead(key) ?? (isFragmentScanKey(key) ? this.#scan(key) : null)
   }
 
-  /** A line for each row: its key, then its columns. */
-  #allRows(start: string): StoreAnswer {
-    const rows = this.#keys.rowsOf((key) => key.startsWith(start) && key !== start)
+  /** Returns one line per row: its key, then its columns. */
+  #scan(prefix: string): StoreResponse {
+    const rows = this.#keys.rowsOf((key) => key.startsWith(prefix) && key !== prefix)
     const lines = rows.flatMap(([key, text]) => {
-      const { columns } = readRecord(text)
-      return columns === null ? [] : [`${valueText(key.slice(start.length))} ${columns}`]
+      const { columns } = parseRowRecord(text)
+      return columns === null ? [] : [`${formatFieldValue(key.slice(prefix.length))} ${columns}`]
     })
     const value = lines.join('\n')
-    if (fits(value, MAX_VALUE_BYTES)) return { status: 'ok', value }
+    if (fitsInBytes(value, MAX_VALUE_BYTES)) return { status: 'ok', value }
     return { status: 'too-many-rows', value: null, why: 'the rows of one fragment are more than an answer holds, 64 kB' }
   }
 
-  instead(change: Change): StoreAnswer | null {
-    if (asksForAllRows(change.key))
+  intercept(change: StoreCommand): StoreResponse | null {
+    if (isFragmentScanKey(change.key))
       return { status: 'refused', value: null, why: 'under this key a group answers with the rows of a table' }
-    return this.#owner.instead(change)
+    return this.#owner.intercept(change)
   }
 
-  ran(change: Change, answer: StoreAnswer): void {
-    this.#owner.ran(change, answer)
+  recordApplied(change: StoreCommand, answer: StoreResponse): void {
+    this.#owner.recordApplied(change, answer)
   }
 
-  apply(change: Change): StoreAnswer {
+  apply(change: StoreCommand): StoreResponse {
     return this.#owner.apply(change)
   }
 
-  read(key: string, atMs: number): StoreAnswer {
+  read(key: string, atMs: number): StoreResponse {
     return this.#owner.read(key, atMs)
   }
 
-  snapshot(): Iterable<Row> {
+  snapshot(): Iterable<SnapshotRow> {
     return this.#owner.snapshot()
   }
 
-  restore(rows: Iterable<Row>): void {
+  restore(rows: Iterable<SnapshotRow>): void {
     this.#owner.restore(rows)
   }
 }

@@ -1,56 +1,68 @@
-/** `insert users 101 Rubi Boim "Tel Aviv" Israel Normal null`: one write where rows are apart, one for each fragment where columns are. */
-import { storedKey } from './copies.ts'
+/**
+ * The `insert` statement, such as `insert users 101 Rubi Boim "Tel Aviv" Israel Normal null`. It takes one write under horizontal
+ * fragmentation, and one per fragment under vertical.
+ */
+import { findStoredKey } from './copies.ts'
 import { rowKey } from './keys.ts'
-import { readRecord } from './record.ts'
-import { columnNames, homesOf, keyOf, type Row, readStored, storedText, whyNowhere, whyUnfit } from './rows.ts'
-import type { Table } from './schema.ts'
-import { readValues } from './words.ts'
-import { type Ask, refused, type Scene, type Work } from './work.ts'
-import { writtenTo } from './written.ts'
+import { parseRowRecord } from './record.ts'
+import {
+  columnNames,
+  decodeColumns,
+  encodeColumns,
+  formatNoFragmentError,
+  fragmentsForRow,
+  primaryKeyOf,
+  type TableRow,
+  validateRow,
+} from './rows.ts'
+import type { FragmentedTable } from './schema.ts'
+import { parseNormalizedFields } from './words.ts'
+import { type FragmentRequest, type StatementContext, type StatementRun, statementFailure } from './work.ts'
+import { combineWriteResults } from './written.ts'
 
-export function* insert(scene: Scene, text: string): Work {
-  const { table, bug } = scene
-  const row = readRow(table, text)
-  if (typeof row === 'string') return refused('malformed', row)
-  const key = keyOf(table, row)
-  if (key === null) return refused('no-key', `a row of ${table.name} needs its key, ${table.key.join(' and ')}`)
-  const why = whyUnfit(table, row)
-  if (why !== null) return refused('malformed', why)
-  const homes = homesOf(table, row)
-  if (homes.length === 0) return refused('no-range', whyNowhere(table, row))
-  const asked = bug === 'null-nowhere' ? homes.filter(({ range }) => range !== 'null') : homes
-  const texts = asked.map((fragment) => storedText(fragment, row))
-  const stored = yield* storedKey(scene, asked, key)
+export function* insert(context: StatementContext, text: string): StatementRun {
+  const { table, bug } = context
+  const row = parseInsertRow(table, text)
+  if (typeof row === 'string') return statementFailure('malformed', row)
+  const key = primaryKeyOf(table, row)
+  if (key === null) return statementFailure('no-key', `a row of ${table.name} needs its key, ${table.key.join(' and ')}`)
+  const why = validateRow(table, row)
+  if (why !== null) return statementFailure('malformed', why)
+  const fragments = fragmentsForRow(table, row)
+  if (fragments.length === 0) return statementFailure('no-range', formatNoFragmentError(table, row))
+  const targets = bug === 'null-nowhere' ? fragments.filter(({ range }) => range !== 'null') : fragments
+  const texts = targets.map((fragment) => encodeColumns(fragment, row))
+  const stored = yield* findStoredKey(context, targets, key)
   if (typeof stored !== 'string') return stored
-  const answers = yield asked.map((fragment, i): Ask => {
+  const answers = yield targets.map((fragment, i): FragmentRequest => {
     return { fragment, f: 'cas', key: rowKey(table, fragment, stored), value: [null, texts[i] ?? ''] }
   })
-  // The half of a torn row that was written then is there already. Whoever inserts the row again adds the other half.
-  const isThere = answers.map(({ code, was = null }, i) => {
-    const { columns } = readRecord(was)
-    return code === 'conflict' && columns !== null && storedText(asked[i] ?? { columns: [] }, readStored(columns)) === texts[i]
+  // A conflict with an identical value counts as success, so that repeating an insert completes a partly written row.
+  const isAlreadyWritten = answers.map(({ code, was = null }, i) => {
+    const { columns } = parseRowRecord(was)
+    return code === 'conflict' && columns !== null && encodeColumns(targets[i] ?? { columns: [] }, decodeColumns(columns)) === texts[i]
   })
   if (answers.length > 0 && answers.every(({ code }) => code === 'conflict')) {
-    return refused('exists', `${table.name} has a row ${key} already; it stays as it is`)
+    return statementFailure('exists', `${table.name} has a row ${key} already; it stays as it is`)
   }
-  return writtenTo(
-    scene,
-    asked,
-    answers.map((answer, i) => (isThere[i] === true ? { outcome: 'ok' } : answer)),
+  return combineWriteResults(
+    context,
+    targets,
+    answers.map((answer, i) => (isAlreadyWritten[i] === true ? { outcome: 'ok' } : answer)),
   )
 }
 
-/** Values in the order of the columns, or each with its name. */
-export function readRow(table: Table, text: string): Row | string {
+/** Parses positional or named column values. Returns the row, or an error message. */
+export function parseInsertRow(table: FragmentedTable, text: string): TableRow | string {
   const names = columnNames(table)
-  const words = readValues(text)
-  const values = words.filter(({ name }) => name === null)
-  const unknown = words.find(({ name }) => name !== null && !names.includes(name))
+  const fields = parseNormalizedFields(text)
+  const values = fields.filter(({ name }) => name === null)
+  const unknown = fields.find(({ name }) => name !== null && !names.includes(name))
   if (unknown !== undefined) return `${table.name} has no column ${unknown.name}; it has ${names.join(' ')}`
-  const twice = words.find(({ name }, i) => name !== null && words.findIndex((word) => word.name === name) < i)
-  if (twice !== undefined) return `${twice.name} is given twice`
-  if (values.length === 0) return new Map(names.map((name) => [name, words.find((word) => word.name === name)?.value ?? null]))
-  if (values.length < words.length) return 'either every value has the name of its column before it, or none has'
+  const duplicate = fields.find(({ name }, i) => name !== null && fields.findIndex((field) => field.name === name) < i)
+  if (duplicate !== undefined) return `${duplicate.name} is given twice`
+  if (values.length === 0) return new Map(names.map((name) => [name, fields.find((field) => field.name === name)?.value ?? null]))
+  if (values.length < fields.length) return 'either every value has the name of its column before it, or none has'
   if (values.length !== names.length) {
     return `${table.name} has ${names.length} columns, ${names.join(' ')}, and here ${values.length === 1 ? 'is 1 value' : `are ${values.length} values`}; null is a value too`
   }

@@ -1,51 +1,55 @@
-/** The tables of a cluster: those that are always there, and those that its settings declare. */
-import type { Facts } from '../../../machine/contract.ts'
+/** The catalog of a cluster's tables: the built-in ones, and those that its settings define. */
+import type { ResultFacts } from '../../../machine/contract.ts'
 import type { Settings } from '../../mode.ts'
-import { isDirectory, type Placement } from '../placement.ts'
-import { readTables } from './declared.ts'
-import { lectureTable, TABLE_NAMES } from './lecture.ts'
-import { type Definition, hasRoom, type Table, tableFrom } from './schema.ts'
-import { cutOf, DECLARED, NONE } from './settings.ts'
+import { isDirectoryPlacement, type Placement } from '../placement.ts'
+import { parseTableDefinitions } from './declared.ts'
+import { BUILT_IN_TABLE_NAMES, builtInTable } from './lecture.ts'
+import { buildTable, type FragmentedTable, fitsPlacement, type TableDefinition } from './schema.ts'
+import { fragmentationSettingOf, NO_TABLES, TABLES_SETTING } from './settings.ts'
 
-/** Empty for a text that is none: no cluster begins with one. */
-function declaredIn(settings: Settings): readonly Definition[] {
-  const tables = readTables(textIn(settings))
+/** Returns no tables for invalid definitions, which are rejected when a cluster starts. */
+function userTablesIn(settings: Settings): readonly TableDefinition[] {
+  const tables = parseTableDefinitions(definitionsTextIn(settings))
   return typeof tables === 'string' ? [] : tables
 }
 
-function textIn(settings: Settings): string {
-  const text = settings[DECLARED] ?? NONE
-  return text === NONE ? '' : text
+function definitionsTextIn(settings: Settings): string {
+  const text = settings[TABLES_SETTING] ?? NO_TABLES
+  return text === NO_TABLES ? '' : text
 }
 
 export function tableNames(settings: Settings): readonly string[] {
-  return [...TABLE_NAMES, ...declaredIn(settings).map(({ name }) => name)]
+  return [...BUILT_IN_TABLE_NAMES, ...userTablesIn(settings).map(({ name }) => name)]
 }
 
-/** Null: there is no such table. */
-export function tableNamed(name: string, settings: Settings, placement: Placement): Table | null {
-  const definition = TABLE_NAMES.includes(name)
-    ? lectureTable(name, cutOf(name, settings))
-    : (declaredIn(settings).find((one) => one.name === name) ?? null)
-  return definition === null ? null : tableFrom(definition, placement)
+export function findTable(name: string, settings: Settings, placement: Placement): FragmentedTable | null {
+  const definition = BUILT_IN_TABLE_NAMES.includes(name)
+    ? builtInTable(name, fragmentationSettingOf(name, settings))
+    : (userTablesIn(settings).find((table) => table.name === name) ?? null)
+  return definition === null ? null : buildTable(definition, placement)
 }
 
-/** As a look at it told: `cut` names one of its usual cuts, or defines the table. Null if it does neither. */
-export function tableTold(name: string, { cut }: Facts): Table | null {
-  const declared = readTables(String(cut))
-  const own = typeof declared === 'string' ? undefined : declared.find((one) => one.name === name)
-  const definition = own ?? lectureTable(name, String(cut))
-  return definition === null ? null : tableFrom(definition, 'slots')
+/**
+ * Rebuilds a table from a history's `cut` fact, which is a built-in table's fragmentation or a whole definition. Returns null if it is
+ * neither.
+ */
+export function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTable | null {
+  const declared = parseTableDefinitions(String(cut))
+  const userTable = typeof declared === 'string' ? undefined : declared.find((table) => table.name === name)
+  const definition = userTable ?? builtInTable(name, String(cut))
+  return definition === null ? null : buildTable(definition, 'slots')
 }
 
-/** Why no cluster can have the tables that these settings declare; null if one can. */
-export function whyNoTables(settings: Settings, placement: Placement): string | null {
-  const tables = readTables(textIn(settings))
-  if (typeof tables === 'string') return `${DECLARED}: ${tables}`
-  const known = tables.find(({ name }) => TABLE_NAMES.includes(name))
-  if (known !== undefined) return `${DECLARED}: there is a table ${known.name} already`
-  if (tables.length > 0 && isDirectory(placement))
-    return `${DECLARED}: placement=${placement} puts each key in a part of its own, and the rows of a table need parts that hold many`
-  const large = tables.find((one) => !hasRoom(tableFrom(one, placement), placement))
-  return large === undefined ? null : `${DECLARED}: ${large.name} has more fragments than placement=${placement} has room for`
+/** Returns why the table definitions in these settings are invalid, or null if they are valid. */
+export function validateTableSettings(settings: Settings, placement: Placement): string | null {
+  const tables = parseTableDefinitions(definitionsTextIn(settings))
+  if (typeof tables === 'string') return `${TABLES_SETTING}: ${tables}`
+  const clash = tables.find(({ name }) => BUILT_IN_TABLE_NAMES.includes(name))
+  if (clash !== undefined) return `${TABLES_SETTING}: there is a table ${clash.name} already`
+  if (tables.length > 0 && isDirectoryPlacement(placement))
+    return `${TABLES_SETTING}: placement=${placement} puts each key in a part of its own, and the rows of a table need parts that hold many`
+  const tooFragmented = tables.find((table) => !fitsPlacement(buildTable(table, placement), placement))
+  return tooFragmented === undefined
+    ? null
+    : `${TABLES_SETTING}: ${tooFragmented.name} has more fragments than placement=${placement} has room for`
 }

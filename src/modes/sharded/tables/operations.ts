@@ -1,13 +1,18 @@
-/** What clients can ask of tables, and how it is written. */
+/** The table commands: their syntax, help and implementations. */
 import type { DataCommandSpec } from '../../mode.ts'
 import { insert } from './insert.ts'
-import { look } from './look.ts'
+import { describeTable } from './look.ts'
 import type { TableOperation } from './schema.ts'
 import { select } from './select.ts'
 import { update } from './update.ts'
-import type { Scene, Work } from './work.ts'
+import type { StatementContext, StatementRun } from './work.ts'
 
-export const workOf: Readonly<Record<TableOperation, (scene: Scene, text: string) => Work>> = { insert, select, update, table: look }
+export const STATEMENT_RUNNERS: Readonly<Record<TableOperation, (context: StatementContext, text: string) => StatementRun>> = {
+  insert,
+  select,
+  update,
+  table: describeTable,
+}
 
 export const dataCommands: readonly DataCommandSpec[] = [
   {

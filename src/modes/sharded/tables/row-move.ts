@@ -8,69 +8,76 @@
  * The client may fail after any step. The next update of the row finds the lock and looks at the new fragment: it finishes a committed move, and aborts
  * any other. So only one copy takes updates at any time, and a copy is deleted only after its content was written elsewhere.
  */
-import { type Copy, copyOf, replace } from './copies.ts'
-import type { Fragment } from './schema.ts'
-import { type Answer, askedOf, groupsOf, type Scene, type Steps, type Work } from './work.ts'
-import { writtenTo } from './written.ts'
+import { casRequest, type RowCopy, rowCopyOf } from './copies.ts'
+import type { TableFragment } from './schema.ts'
+import {
+  formatGroupsAsked,
+  groupsOfFragments,
+  type StatementContext,
+  type StatementResult,
+  type StatementRun,
+  type StatementSteps,
+} from './work.ts'
+import { combineWriteResults } from './written.ts'
 
-const NO_ANSWER: Answer = { outcome: 'info' }
+const NO_ANSWER: StatementResult = { outcome: 'info' }
 
-interface Move {
-  /** Unlocked copies that have the row. Several, where the same key was inserted into several fragments. */
-  readonly from: readonly Copy[]
-  /** Unlocked, and read before the first lock is taken. */
-  readonly to: Copy
+interface RowMove {
+  /** The unlocked copies that hold the row. There are several if the same key was inserted into several fragments. */
+  readonly from: readonly RowCopy[]
+  /** The target's record, which must be unlocked and read before the first lock is taken. */
+  readonly to: RowCopy
   readonly columns: string
-  readonly asked: readonly Fragment[]
+  readonly asked: readonly TableFragment[]
 }
 
-export function* moveRow(scene: Scene, { from, to, columns, asked }: Move): Work {
-  const locks = from.map((copy) => replace(copy, { lock: { to: to.fragment.part, id: copy.version + 1 } }))
+export function* moveRow(context: StatementContext, { from, to, columns, asked }: RowMove): StatementRun {
+  const locks = from.map((copy) => casRequest(copy, { lock: { to: to.fragment.part, id: copy.version + 1 } }))
   const answers = yield locks
-  const locked = locks.flatMap((ask, i) => (answers[i]?.outcome === 'ok' ? [copyOf(ask, ask.value[1])] : []))
+  const locked = locks.flatMap((request, i) => (answers[i]?.outcome === 'ok' ? [rowCopyOf(request, request.value[1])] : []))
   const failure = answers.find(({ outcome }) => outcome !== 'ok')
   const commits = { ...to.commits, ...Object.fromEntries(locked.map(({ fragment, version }) => [fragment.part, version])) }
-  const [commit = NO_ANSWER] = failure === undefined ? yield [replace(to, { columns, commits })] : [unchanged(failure)]
+  const [commit = NO_ANSWER] = failure === undefined ? yield [casRequest(to, { columns, commits })] : [definiteFailure(failure)]
   if (commit.outcome === 'fail') for (const copy of locked) yield* unlock(copy, copy.columns)
-  if (commit.outcome !== 'ok' || scene.bug === 'move-inserts-only')
-    return writtenTo(
-      scene,
+  if (commit.outcome !== 'ok' || context.bug === 'move-inserts-only')
+    return combineWriteResults(
+      context,
       asked,
       asked.map(() => commit),
     )
-  const left: Fragment[] = []
-  for (const copy of locked) if ((yield* unlock(copy, null)) !== null) left.push(copy.fragment)
-  const [count, home] = [askedOf(scene, asked), groupsOf(scene, [to.fragment]).join()]
-  if (left.length === 0) return { outcome: 'ok', value: `ok, moved to ${home}, ${count}`, facts: { asked: count } }
-  const why = `${home} has the row now, and ${groupsOf(scene, left).join(' and ')} may have the old one still (${count})`
+  const stillLocked: TableFragment[] = []
+  for (const copy of locked) if ((yield* unlock(copy, null)) !== null) stillLocked.push(copy.fragment)
+  const [count, targetGroup] = [formatGroupsAsked(context, asked), groupsOfFragments(context, [to.fragment]).join()]
+  if (stillLocked.length === 0) return { outcome: 'ok', value: `ok, moved to ${targetGroup}, ${count}`, facts: { asked: count } }
+  const why = `${targetGroup} has the row now, and ${groupsOfFragments(context, stillLocked).join(' and ')} may have the old one still (${count})`
   return { outcome: 'info', code: 'two-rows', why }
 }
 
 /**
- * Ends the move that has locked `copy`, whose new fragment has `target`. Null: read the row again. Otherwise the answer of a group that could not be
- * written to.
+ * Finishes or aborts the move that locked `copy`; `target` is the record in its new fragment. Returns null if the caller should reread the
+ * row, or the error of a failed write.
  */
-export function* resolveLock(copy: Copy, target: Copy): Steps<Answer | null> {
+export function* resolveLock(copy: RowCopy, target: RowCopy): StatementSteps<StatementResult | null> {
   if (target.commits?.[copy.fragment.part] === copy.lock?.id) return yield* unlock(copy, null)
-  // The commit may still be on its way. A new version of the target makes it fail, and only then may the old copy take updates again.
-  const [fence = NO_ANSWER] = yield [replace(target, {})]
+  // The commit may still be in flight. Fence it by writing a new version of the target before the old copy is unlocked.
+  const [fence = NO_ANSWER] = yield [casRequest(target, {})]
   if (fence.outcome === 'ok') return yield* unlock(copy, copy.columns)
-  return fence.code === 'conflict' ? null : unchanged(fence)
+  return fence.code === 'conflict' ? null : definiteFailure(fence)
 }
 
 /** Removes the lock and leaves these columns; null leaves a tombstone. Returns null once the lock is gone, whoever removed it. */
-function* unlock(locked: Copy, columns: string | null): Steps<Answer | null> {
-  // The abort of a move into this fragment changes the version and leaves the lock.
+function* unlock(locked: RowCopy, columns: string | null): StatementSteps<StatementResult | null> {
+  // Retry on conflict, because aborting a move into this fragment changes the version but leaves the lock.
   for (let copy = locked; copy.lock?.id === locked.lock?.id; ) {
-    const [answer = NO_ANSWER] = yield [replace(copy, { columns, lock: undefined })]
+    const [answer = NO_ANSWER] = yield [casRequest(copy, { columns, lock: undefined })]
     if (answer.outcome === 'ok') break
-    if (answer.code !== 'conflict' || answer.was === undefined) return unchanged(answer)
-    copy = copyOf(copy, answer.was)
+    if (answer.code !== 'conflict' || answer.was === undefined) return definiteFailure(answer)
+    copy = rowCopyOf(copy, answer.was)
   }
   return null
 }
 
-/** Bookkeeping changes no value of the row, so the update has certainly failed even if that write's outcome is unknown. */
-function unchanged({ outcome, code = 'timeout', why = 'no answer' }: Answer): Answer {
+/** A metadata write changes no column, so the update has certainly failed even if that write's outcome is unknown. */
+function definiteFailure({ outcome, code = 'timeout', why = 'no answer' }: StatementResult): StatementResult {
   return { outcome: 'fail', code, why: outcome === 'info' ? 'no answer in time; nothing was changed' : why }
 }

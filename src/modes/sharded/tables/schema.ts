@@ -1,67 +1,70 @@
-/** What a table is, and how it is cut: by ranges of one column, or some columns here and some there. */
-import { type Placement, partsOf } from '../placement.ts'
+/** Table schemas and their fragmentation: horizontal (rows, by ranges of one column) or vertical (sets of columns). */
+import { initialShards, type Placement } from '../placement.ts'
 
-export const OPERATIONS = ['insert', 'select', 'update', 'table'] as const
-export type TableOperation = (typeof OPERATIONS)[number]
+export const TABLE_OPERATIONS = ['insert', 'select', 'update', 'table'] as const
+export type TableOperation = (typeof TABLE_OPERATIONS)[number]
 
 export function isTableOperation(f: string): f is TableOperation {
-  return (OPERATIONS as readonly string[]).includes(f)
+  return (TABLE_OPERATIONS as readonly string[]).includes(f)
 }
 
-export interface Column {
+export interface TableColumn {
   readonly name: string
   readonly kind: 'text' | 'number' | 'date'
 }
 
-/** `to` belongs to it. Null: without an end. A single value is both. */
-export interface Range {
+/** An inclusive range of values. A null bound is open-ended, and a single value has equal bounds. */
+export interface ValueRange {
   readonly from: string | null
   readonly to: string | null
 }
 
-export interface Piece {
+export interface RowFragmentSpec {
   readonly name: string
-  readonly ranges: readonly Range[]
+  readonly ranges: readonly ValueRange[]
 }
 
-export type Cut =
-  | { readonly by: 'rows'; readonly column: string; readonly pieces: readonly Piece[] }
-  /** Without the key, which stands in each. */
+export type Fragmentation =
+  | { readonly by: 'rows'; readonly column: string; readonly pieces: readonly RowFragmentSpec[] }
+  /** The column sets leave out the primary key, which every fragment has. */
   | { readonly by: 'columns'; readonly sets: readonly (readonly string[])[] }
 
-export interface Definition {
+export interface TableDefinition {
   readonly name: string
-  /** Together they name a row. */
+  /** The columns of the primary key. */
   readonly key: readonly string[]
-  readonly columns: readonly Column[]
-  readonly cut: Cut
-  /** How a history names the cut: its word for a table that is always there, the whole definition for one of somebody's own. */
+  readonly columns: readonly TableColumn[]
+  readonly cut: Fragmentation
+  /** How a history records the fragmentation: its name for a built-in table, or the whole definition for a user's table. */
   readonly told: string
 }
 
-/** A piece of a table. It is in one part of the keys, and so in one group. */
-export interface Fragment {
+/** A fragment of a table, which is stored in one shard and so in one group. */
+export interface TableFragment {
   readonly name: string
-  /** `p16` */
+  /** The id of the shard, such as `p16`. */
   readonly part: string
-  /** Without the key. */
+  /** The fragment's columns, without the primary key. */
   readonly columns: readonly string[]
-  /** Rows cut: the values of the column; `null` for the place of null. Columns cut: it has every row. */
-  readonly range: readonly Range[] | 'null' | null
+  /**
+   * The value ranges of a horizontal fragment, or `'null'` for the one that takes null values. Null for a vertical fragment, which has
+   * every row.
+   */
+  readonly range: readonly ValueRange[] | 'null' | null
 }
 
-export interface Table extends Omit<Definition, 'cut'> {
-  /** The column whose value decides where a row is; null where columns are apart. */
+export interface FragmentedTable extends Omit<TableDefinition, 'cut'> {
+  /** The column whose value selects a row's fragment; null under vertical fragmentation. */
   readonly rangeColumn: string | null
-  readonly fragments: readonly Fragment[]
+  readonly fragments: readonly TableFragment[]
 }
 
-export function tableFrom({ cut, ...base }: Definition, placement: Placement): Table {
+export function buildTable({ cut, ...base }: TableDefinition, placement: Placement): FragmentedTable {
   const others = base.columns.map(({ name }) => name).filter((name) => !base.key.includes(name))
   if (cut.by === 'columns') {
     const fragments = cut.sets.map((set, i) => ({
       name: set.join(' '),
-      part: spread(i, cut.sets.length, placement),
+      part: shardForFragment(i, cut.sets.length, placement),
       columns: set,
       range: null,
     }))
@@ -69,41 +72,46 @@ export function tableFrom({ cut, ...base }: Definition, placement: Placement): T
   }
   const ranged = cut.pieces.map(({ name, ranges }, i) => ({
     name,
-    part: spread(i, cut.pieces.length, placement),
+    part: shardForFragment(i, cut.pieces.length, placement),
     columns: others,
     range: ranges,
   }))
-  // The key is never null. No range holds null, so it has a place of its own.
-  const last = placement === 'mod' ? cut.pieces.length : partsOf(placement).length - 1
-  const nowhere: Fragment = { name: 'null', part: `p${last}`, columns: others, range: 'null' }
-  return { ...base, rangeColumn: cut.column, fragments: base.key.includes(cut.column) ? ranged : [...ranged, nowhere] }
+  // No range contains null, so null values get their own fragment, unless the column is part of the key.
+  const last = placement === 'mod' ? cut.pieces.length : initialShards(placement).length - 1
+  const nullFragment: TableFragment = { name: 'null', part: `p${last}`, columns: others, range: 'null' }
+  return { ...base, rangeColumn: cut.column, fragments: base.key.includes(cut.column) ? ranged : [...ranged, nullFragment] }
 }
 
-/** Pieces lie apart, so that each group has its share of them. Where groups take parts in turn, so do the pieces. */
-function spread(i: number, count: number, placement: Placement): string {
-  return `p${placement === 'mod' ? i : Math.floor(((i + 0.5) * partsOf(placement).length) / count)}`
+/**
+ * Spreads the fragments evenly over the shards, so that each group gets its share. Under `mod`, consecutive shards already alternate
+ * between groups.
+ */
+function shardForFragment(i: number, count: number, placement: Placement): string {
+  return `p${placement === 'mod' ? i : Math.floor(((i + 0.5) * initialShards(placement).length) / count)}`
 }
 
-/** Whether each fragment has a part for itself, and there are so many parts. */
-export function hasRoom({ fragments }: Table, placement: Placement): boolean {
-  const parts = new Set(fragments.map(({ part }) => part))
-  return parts.size === fragments.length && fragments.every(({ part }) => Number(part.slice(1)) < partsOf(placement).length)
+export function fitsPlacement({ fragments }: FragmentedTable, placement: Placement): boolean {
+  const shards = new Set(fragments.map(({ part }) => part))
+  return shards.size === fragments.length && fragments.every(({ part }) => Number(part.slice(1)) < initialShards(placement).length)
 }
 
-/** Whether a row with this value in the column of the ranges belongs there. */
-export function takes({ range }: Fragment, value: string | null): boolean {
+export function fragmentAccepts({ range }: TableFragment, value: string | null): boolean {
   if (range === null) return true
   if (range === 'null' || value === null) return range === 'null' && value === null
-  return range.some(({ from, to }) => (from === null || !isBefore(value, from)) && (to === null || !isBefore(to, value)))
+  return range.some(({ from, to }) => (from === null || !isValueLess(value, from)) && (to === null || !isValueLess(to, value)))
 }
 
-export function overlap(a: Range, b: Range): boolean {
-  const isLeft = (one: Range, other: Range): boolean => one.to !== null && other.from !== null && isBefore(one.to, other.from)
+export function rangesOverlap(a: ValueRange, b: ValueRange): boolean {
+  const isLeft = (left: ValueRange, right: ValueRange): boolean =>
+    left.to !== null && right.from !== null && isValueLess(left.to, right.from)
   return !isLeft(a, b) && !isLeft(b, a)
 }
 
-/** Numbers by their size and before all else, which is in the order of its text; dates are written so that this is theirs. `007` is no `7`: it may be a postcode. */
-export function isBefore(a: string, b: string): boolean {
+/**
+ * Numbers sort numerically and before all other values, which sort as text (correct for ISO dates too). `007` is distinct from `7`, as it
+ * may be a postcode.
+ */
+export function isValueLess(a: string, b: string): boolean {
   const [first, second] = [isNumber(a), isNumber(b)]
   if (first !== second) return first
   return first && Number(a) !== Number(b) ? Number(a) < Number(b) : a < b
@@ -113,19 +121,19 @@ function isNumber(value: string): boolean {
   return /^\d+$/.test(value)
 }
 
-interface Kind {
-  readonly words: string
+interface ColumnType {
+  readonly description: string
   readonly example: string
   accepts(value: string): boolean
 }
 
-export const KINDS: Readonly<Record<Column['kind'], Kind>> = {
-  text: { words: 'a text', example: 'Oslo', accepts: () => true },
-  number: { words: 'a whole number like 101', example: '101', accepts: (value) => /^(0|[1-9]\d{0,14})$/.test(value) },
-  date: { words: 'a date like 1984-12-30', example: '1984-12-30', accepts: isDate },
+export const COLUMN_TYPES: Readonly<Record<TableColumn['kind'], ColumnType>> = {
+  text: { description: 'a text', example: 'Oslo', accepts: () => true },
+  number: { description: 'a whole number like 101', example: '101', accepts: (value) => /^(0|[1-9]\d{0,14})$/.test(value) },
+  date: { description: 'a date like 1984-12-30', example: '1984-12-30', accepts: isDate },
 }
 
-/** A day of the Gregorian calendar. */
+/** Whether the text is a valid Gregorian date in the form YYYY-MM-DD. */
 function isDate(value: string): boolean {
   const [, year = 0, month = 0, day = 0] = /^(\d{4})-(\d\d)-(\d\d)$/.exec(value)?.map(Number) ?? []
   const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0)
@@ -133,8 +141,7 @@ function isDate(value: string): boolean {
   return day >= 1 && day <= days
 }
 
-/** Why it cannot stand in this column; null if it can. */
-export function unfit({ name, kind }: Column, value: string | null): string | null {
-  if (value === null || KINDS[kind].accepts(value)) return null
-  return `${name} is ${KINDS[kind].words}, not ${value.length > 40 ? `${value.slice(0, 39)}…` : value}`
+export function validateValue({ name, kind }: TableColumn, value: string | null): string | null {
+  if (value === null || COLUMN_TYPES[kind].accepts(value)) return null
+  return `${name} is ${COLUMN_TYPES[kind].description}, not ${value.length > 40 ? `${value.slice(0, 39)}…` : value}`
 }

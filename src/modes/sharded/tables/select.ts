@@ -1,74 +1,95 @@
 /**
- * `select users city="Tel Aviv" show=fname`: asks the fragments that may know something, all at the same time, and puts their answers together. Each is
- * read for itself, so a row that changes meanwhile may show in part as it was and in part as it is.
+ * The `select` statement, such as `select users city="Tel Aviv" show=fname`: a scatter-gather over the relevant fragments. There is no
+ * snapshot across fragments, so a concurrent write may be partly visible.
  */
-import { alignedLines } from '../../../machine/aligned.ts'
-import { askRow, spellingsOf } from './copies.ts'
-import { byKey } from './keys.ts'
-import { readRecord } from './record.ts'
-import { cellsOf, columnNames, homesOf, keyOf, keyRow, type Row, readAll, readStored, rowText, whyUnfit } from './rows.ts'
-import type { Fragment, Table } from './schema.ts'
-import { fieldsText, readValues, valueText } from './words.ts'
-import { type Answer, askAll, askedOf, refused, type Scene, silentWords, type Work } from './work.ts'
+import { alignColumns } from '../../../machine/aligned.ts'
+import { keySpellingsOf, rowReadRequest } from './copies.ts'
+import { comparePrimaryKeys } from './keys.ts'
+import { parseRowRecord } from './record.ts'
+import {
+  columnNames,
+  decodeColumns,
+  formatRowCells,
+  formatTableRow,
+  fragmentsForRow,
+  parseFragmentScan,
+  primaryKeyColumns,
+  primaryKeyOf,
+  type TableRow,
+  validateRow,
+} from './rows.ts'
+import type { FragmentedTable, TableFragment } from './schema.ts'
+import { formatFieldValue, formatRowFields, parseNormalizedFields } from './words.ts'
+import {
+  formatGroupsAsked,
+  formatUnanswered,
+  fragmentScanRequest,
+  type StatementContext,
+  type StatementResult,
+  type StatementRun,
+  statementFailure,
+} from './work.ts'
 
-/** Rows on the one line that says what is missing. */
-const MOST_TOLD = 5
+const MAX_PARTIAL_ROWS = 5
 
-export interface Question {
-  /** All of them hold. */
-  readonly where: Row
+export interface SelectQuery {
+  /** Equality conditions, all of which must hold. */
+  readonly where: TableRow
   readonly show: readonly string[]
 }
 
-export function* select(scene: Scene, text: string): Work {
-  const { table, bug } = scene
-  const question = readQuestion(table, text)
-  if (typeof question === 'string') return refused('malformed', question)
-  const { where, show } = question
-  const why = whyUnfit(table, where)
-  if (why !== null) return refused('malformed', why)
-  const asked = whoMayKnow(table, question)
-  const key = keyOf(table, where)
-  const keys = key === null ? [null] : spellingsOf(scene, key)
+export function* select(context: StatementContext, text: string): StatementRun {
+  const { table, bug } = context
+  const query = parseSelectQuery(table, text)
+  if (typeof query === 'string') return statementFailure('malformed', query)
+  const { where, show } = query
+  const why = validateRow(table, where)
+  if (why !== null) return statementFailure('malformed', why)
+  const asked = fragmentsToRead(table, query)
+  const key = primaryKeyOf(table, where)
+  const keys = key === null ? [null] : keySpellingsOf(context, key)
   const reads = asked.flatMap((fragment) => keys.map((key) => ({ fragment, key })))
-  const answers = yield reads.map(({ fragment, key }) => (key === null ? askAll(scene, fragment) : askRow(scene, fragment, key)))
-  const heard = answers.map((answer, i) => rowsIn(answer, reads[i]?.key ?? null))
-  const rows = joined(table, heard)
-    .filter(([, row]) => matches(row, where))
-    .toSorted(([a], [b]) => byKey(a, b))
-  const count = askedOf(scene, asked)
-  const silent = reads.filter((_, i) => answers[i]?.outcome !== 'ok').map(({ fragment }) => fragment)
-  if (silent.length > 0 && bug !== 'gather-ignores-silent') return partial(silentWords(scene, silent, answers), rows, show, count)
-  const cells = rows.map(([, row]) => cellsOf(row, show))
-  const lines = cells.length === 0 ? ['no rows'] : alignedLines([show, ...cells])
+  const answers = yield reads.map(({ fragment, key }) =>
+    key === null ? fragmentScanRequest(context, fragment) : rowReadRequest(context, fragment, key),
+  )
+  const fragmentRows = answers.map((answer, i) => rowsInReply(answer, reads[i]?.key ?? null))
+  const rows = reconstructRows(table, fragmentRows)
+    .filter(([, row]) => matchesWhere(row, where))
+    .toSorted(([a], [b]) => comparePrimaryKeys(a, b))
+  const count = formatGroupsAsked(context, asked)
+  const unanswered = reads.filter((_, i) => answers[i]?.outcome !== 'ok').map(({ fragment }) => fragment)
+  if (unanswered.length > 0 && bug !== 'gather-ignores-silent')
+    return partialResult(formatUnanswered(context, unanswered, answers), rows, show, count)
+  const cells = rows.map(([, row]) => formatRowCells(row, show))
+  const lines = cells.length === 0 ? ['no rows'] : alignColumns([show, ...cells])
   return { outcome: 'ok', value: [...lines, count].join('\n'), facts: factsOf(rows, show, count) }
 }
 
-/** A part of an answer must never pass for the whole. */
-function partial(why: string, rows: readonly Keyed[], show: readonly string[], count: string): Answer {
-  const shown = rows.map(([, row]) => rowText(row, show))
-  const more = shown.length > MOST_TOLD ? `; and ${shown.length - MOST_TOLD} more` : ''
-  const came = shown.length === 0 ? 'no row came' : `what came: ${shown.slice(0, MOST_TOLD).join('; ')}${more}`
-  return { outcome: 'info', code: 'partial', why: `${why}, so this is not all; ${came} (${count})` }
+/** A partial result has the outcome `info`, so that it is never taken for a complete one. */
+function partialResult(why: string, rows: readonly KeyedRow[], show: readonly string[], count: string): StatementResult {
+  const shown = rows.map(([, row]) => formatTableRow(row, show))
+  const more = shown.length > MAX_PARTIAL_ROWS ? `; and ${shown.length - MAX_PARTIAL_ROWS} more` : ''
+  const received = shown.length === 0 ? 'no row came' : `what came: ${shown.slice(0, MAX_PARTIAL_ROWS).join('; ')}${more}`
+  return { outcome: 'info', code: 'partial', why: `${why}, so this is not all; ${received} (${count})` }
 }
 
-export type Keyed = readonly [key: string, row: Row]
+export type KeyedRow = readonly [key: string, row: TableRow]
 
-/** For programs: the rows as text, each on a line, as a group answers them. */
-function factsOf(rows: readonly Keyed[], show: readonly string[], asked: string): NonNullable<Answer['facts']> {
+/** The machine-readable result: one row per line, in the format of a fragment scan. */
+function factsOf(rows: readonly KeyedRow[], show: readonly string[], asked: string): NonNullable<StatementResult['facts']> {
   const lines = rows.map(
     ([key, row]) =>
-      `${valueText(key)} ${fieldsText(show.flatMap((name) => (row.has(name) ? [[name, row.get(name) ?? null] as const] : [])))}`,
+      `${formatFieldValue(key)} ${formatRowFields(show.flatMap((name) => (row.has(name) ? [[name, row.get(name) ?? null] as const] : [])))}`,
   )
   return { asked, count: rows.length, rows: lines.join('\n') }
 }
 
-/** A sentence says what is wrong with it. */
-export function readQuestion(table: Table, text: string): Question | string {
+/** Returns the query, or an error message. */
+export function parseSelectQuery(table: FragmentedTable, text: string): SelectQuery | string {
   const names = columnNames(table)
   const where = new Map<string, string | null>()
   let show = names
-  for (const { name, value } of readValues(text)) {
+  for (const { name, value } of parseNormalizedFields(text)) {
     if (name === null) return `select takes column=value, and show=column,column; not ${value}`
     if (name === 'show') show = (value ?? '').split(',')
     else if (where.has(name)) return `${name} is given twice`
@@ -78,32 +99,34 @@ export function readQuestion(table: Table, text: string): Question | string {
   return unknown === undefined ? { where, show } : `${table.name} has no column ${unknown || '""'}; it has ${names.join(' ')}`
 }
 
-/** Rows apart: those whose range may hold them. Columns apart: those that have a column that is asked for. */
-export function whoMayKnow(table: Table, { where, show }: Question): readonly Fragment[] {
+/** Prunes fragments: horizontal ones by their ranges, and vertical ones by the columns that the query uses. */
+export function fragmentsToRead(table: FragmentedTable, { where, show }: SelectQuery): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
-  if (rangeColumn !== null) return where.has(rangeColumn) ? homesOf(table, where) : fragments
+  if (rangeColumn !== null) return where.has(rangeColumn) ? fragmentsForRow(table, where) : fragments
   const wanted = new Set([...where.keys(), ...show])
-  const known = fragments.filter(({ columns }) => columns.some((name) => wanted.has(name)))
-  // The key alone stands in each of them.
-  return known.length > 0 ? known : fragments.slice(0, 1)
+  const needed = fragments.filter(({ columns }) => columns.some((name) => wanted.has(name)))
+  // If only key columns are needed, any one fragment has them.
+  return needed.length > 0 ? needed : fragments.slice(0, 1)
 }
 
-export function rowsIn({ outcome, value = null }: Answer, key: string | null): ReadonlyMap<string, Row> {
+export function rowsInReply({ outcome, value = null }: StatementResult, key: string | null): ReadonlyMap<string, TableRow> {
   if (outcome !== 'ok' || value === null) return new Map()
-  if (key === null) return readAll(value)
-  const { columns } = readRecord(value)
-  return new Map(columns === null ? [] : [[key, readStored(columns)]])
+  if (key === null) return parseFragmentScan(value)
+  const { columns } = parseRowRecord(value)
+  return new Map(columns === null ? [] : [[key, decodeColumns(columns)]])
 }
 
-/** Columns apart: what has the same key is one row. Rows apart: each is whole, and one that stands in two fragments is two rows. */
-export function joined(table: Table, heard: readonly ReadonlyMap<string, Row>[]): readonly Keyed[] {
-  const rows = heard.flatMap((fragment) => [...fragment].map(([key, row]): Keyed => [key, new Map([...keyRow(table, key), ...row])]))
+/** Joins vertical fragments on the primary key, or takes the union of horizontal ones, where a key in two fragments gives two rows. */
+export function reconstructRows(table: FragmentedTable, fragmentRows: readonly ReadonlyMap<string, TableRow>[]): readonly KeyedRow[] {
+  const rows = fragmentRows.flatMap((fragment) =>
+    [...fragment].map(([key, row]): KeyedRow => [key, new Map([...primaryKeyColumns(table, key), ...row])]),
+  )
   if (table.rangeColumn !== null) return rows
-  const all = new Map<string, Row>()
+  const all = new Map<string, TableRow>()
   for (const [key, row] of rows) all.set(key, new Map([...(all.get(key) ?? []), ...row]))
   return [...all]
 }
 
-export function matches(row: Row, where: Row): boolean {
+export function matchesWhere(row: TableRow, where: TableRow): boolean {
   return [...where].every(([name, value]) => row.has(name) && row.get(name) === value)
 }

@@ -1,10 +1,10 @@
-/** Which tables there are, and how those that are always there are cut. */
+/** The settings that define user tables and choose the fragmentation of the built-in ones. */
 import type { SettingSpec, Settings } from '../../mode.ts'
-import { parseChoice } from '../../setting-values.ts'
-import { cutsOf, TABLE_NAMES } from './lecture.ts'
+import { parseChoiceSetting } from '../../setting-values.ts'
+import { BUILT_IN_TABLE_NAMES, fragmentationsOf } from './lecture.ts'
 
-export const DECLARED = 'tables'
-export const NONE = 'none'
+export const TABLES_SETTING = 'tables'
+export const NO_TABLES = 'none'
 
 const HELP: Readonly<Record<string, string>> = {
   users: 'how the table users is cut: by ranges of a column, or into columns',
@@ -12,29 +12,29 @@ const HELP: Readonly<Record<string, string>> = {
 }
 
 export const tableSettings: readonly SettingSpec[] = [
-  ...TABLE_NAMES.map(
+  ...BUILT_IN_TABLE_NAMES.map(
     (name): SettingSpec => ({
       name: `cut-${name}`,
       kind: 'choice',
-      choices: cutsOf(name),
-      fallback: cutsOf(name)[0] ?? '',
+      choices: fragmentationsOf(name),
+      defaultValue: fragmentationsOf(name)[0] ?? '',
       live: false,
-      stored: true,
+      fixedOnResume: true,
       help: HELP[name] ?? '',
     }),
   ),
   {
-    name: DECLARED,
+    name: TABLES_SETTING,
     kind: 'text',
-    fallback: NONE,
+    defaultValue: NO_TABLES,
     live: false,
-    stored: true,
+    fixedOnResume: true,
     help: 'tables of your own: "orders: id=number region city, rows region: Europe | Asia"',
   },
 ]
 
 /** Throws RangeError, naming the setting, for text that does not parse. */
-export function cutOf(table: string, settings: Settings): string {
-  const cuts = cutsOf(table)
-  return parseChoice(`cut-${table}`, settings[`cut-${table}`] ?? cuts[0] ?? '', cuts)
+export function fragmentationSettingOf(table: string, settings: Settings): string {
+  const choices = fragmentationsOf(table)
+  return parseChoiceSetting(`cut-${table}`, settings[`cut-${table}`] ?? choices[0] ?? '', choices)
 }

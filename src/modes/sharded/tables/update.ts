@@ -1,66 +1,78 @@
-/** `update users 101 account=Premium`: changes columns of one row. Where rows are apart and the column of the ranges changes, the row moves. */
-import { type Copy, type Reading, readCopies, replace, storedKey } from './copies.ts'
-import { keyText, keyValues } from './keys.ts'
+/**
+ * The `update` statement, such as `update users 101 account=Premium`. Under horizontal fragmentation, changing the range column moves the
+ * row.
+ */
+import { casRequest, findStoredKey, type RowCopiesRead, type RowCopy, readRowCopies } from './copies.ts'
+import { decodePrimaryKey, encodePrimaryKey } from './keys.ts'
 import { moveRow, resolveLock } from './row-move.ts'
-import { columnNames, homesOf, keyRow, type Row, readStored, storedText, whyNowhere, whyUnfit } from './rows.ts'
-import { type Fragment, KINDS, type Table } from './schema.ts'
-import { fieldsText, readValues, valueText } from './words.ts'
-import { type Answer, askedOf, refused, type Scene, type Work } from './work.ts'
-import { writtenTo } from './written.ts'
+import {
+  columnNames,
+  decodeColumns,
+  encodeColumns,
+  formatNoFragmentError,
+  fragmentsForRow,
+  primaryKeyColumns,
+  type TableRow,
+  validateRow,
+} from './rows.ts'
+import { COLUMN_TYPES, type FragmentedTable, type TableFragment } from './schema.ts'
+import { formatFieldValue, formatRowFields, parseNormalizedFields } from './words.ts'
+import { formatGroupsAsked, type StatementContext, type StatementResult, type StatementRun, statementFailure } from './work.ts'
+import { combineWriteResults } from './written.ts'
 
-/** An update reads the row again after it met a move. It gives up if other clients keep moving the row. */
+/** An update rereads the row whenever it runs into a move, and gives up after this many reads. */
 const MAX_READS = 8
 
-interface Wanted {
+interface RowUpdate {
   readonly key: string
-  readonly changes: Row
+  readonly changes: TableRow
 }
 
-export function* update(scene: Scene, text: string): Work {
-  const { table } = scene
-  const wanted = readWanted(table, text)
-  if (typeof wanted === 'string') return refused('malformed', wanted)
-  const { key, changes } = wanted
-  const why = whyUnfit(table, new Map([...keyRow(table, key), ...changes]))
-  if (why !== null) return refused('malformed', why)
-  if (table.rangeColumn !== null && changes.has(table.rangeColumn) && homesOf(table, changes).length === 0)
-    return refused('no-range', whyNowhere(table, changes))
-  const asked = whoMayHave(table, wanted)
-  const stored = yield* storedKey(scene, asked, key)
+export function* update(context: StatementContext, text: string): StatementRun {
+  const { table } = context
+  const rowUpdate = parseRowUpdate(table, text)
+  if (typeof rowUpdate === 'string') return statementFailure('malformed', rowUpdate)
+  const { key, changes } = rowUpdate
+  const why = validateRow(table, new Map([...primaryKeyColumns(table, key), ...changes]))
+  if (why !== null) return statementFailure('malformed', why)
+  if (table.rangeColumn !== null && changes.has(table.rangeColumn) && fragmentsForRow(table, changes).length === 0)
+    return statementFailure('no-range', formatNoFragmentError(table, changes))
+  const asked = fragmentsToUpdate(table, rowUpdate)
+  const stored = yield* findStoredKey(context, asked, key)
   if (typeof stored !== 'string') return stored
-  let before: readonly Copy[] = []
+  let before: readonly RowCopy[] = []
   for (let reads = 0; reads < MAX_READS; reads++) {
-    const reading = yield* readCopies(scene, asked, stored)
-    const { copies, silence } = reading
+    const reading = yield* readRowCopies(context, asked, stored)
+    const { copies, failure: readFailure } = reading
     const locked = copies.find(({ lock }) => lock !== undefined)
     if (locked !== undefined) {
       const target = copies.find(({ fragment }) => fragment.part === locked.lock?.to)
-      const failure = target === undefined ? silence : yield* resolveLock(locked, target)
+      const failure = target === undefined ? readFailure : yield* resolveLock(locked, target)
       if (failure !== null) return failure
-    } else if (table.rangeColumn === null) return yield* changeColumns(scene, wanted, reading, asked)
-    else if (isSettled(reading, before)) return yield* changeRow(scene, wanted, reading, asked)
+    } else if (table.rangeColumn === null) return yield* updateVertical(context, rowUpdate, reading, asked)
+    else if (isStableRead(reading, before)) return yield* updateHorizontal(context, rowUpdate, reading, asked)
     before = copies
   }
-  return refused('conflict', `other clients keep moving row ${key}; nothing was changed (${askedOf(scene, asked)})`)
+  return statementFailure('conflict', `other clients keep moving row ${key}; nothing was changed (${formatGroupsAsked(context, asked)})`)
 }
 
 /**
- * Fragments are not read at one instant, so during a move they may show the row twice, or only tombstones. Such a reading counts only if it equals the one
- * before it.
+ * Fragments are not read atomically, so during a move they may show the row twice, or only tombstones. Such a read is trusted only if it
+ * equals the previous one.
  */
-function isSettled({ copies, silence }: Reading, before: readonly Copy[]): boolean {
-  if (silence !== null || copies.filter(hasRow).length === 1) return true
+function isStableRead({ copies, failure: readFailure }: RowCopiesRead, before: readonly RowCopy[]): boolean {
+  if (readFailure !== null || copies.filter(hasRow).length === 1) return true
   return copies.every(({ text }, i) => text === (before[i]?.text ?? null))
 }
 
-function hasRow({ columns }: Copy): boolean {
+function hasRow({ columns }: RowCopy): boolean {
   return columns !== null
 }
 
-/** The key, then at least one column with its new value. */
-export function readWanted(table: Table, text: string): Wanted | string {
-  const words = readValues(text)
-  const [values, rest] = [words.slice(0, table.key.length), words.slice(table.key.length)]
+/** Parses the primary key and at least one `column=value`. Returns an error message if the text is invalid. */
+export function parseRowUpdate(table: FragmentedTable, text: string): RowUpdate | string {
+  const fields = parseNormalizedFields(text)
+  const [values, rest] = [fields.slice(0, table.key.length), fields.slice(table.key.length)]
   const key = values.flatMap(({ name, value }) => (name !== null || value === null || value === '' ? [] : [value]))
   if (key.length < table.key.length) return `which row? update ${table.name} ${exampleKey(table)} column=value`
   const changes = new Map<string, string | null>()
@@ -71,74 +83,88 @@ export function readWanted(table: Table, text: string): Wanted | string {
     if (changes.has(name)) return `${name} is given twice`
     changes.set(name, value)
   }
-  const typed = key.map(valueText).join(' ')
-  return changes.size === 0 ? `what changes? update ${table.name} ${typed} column=value` : { key: keyText(key), changes }
+  const typed = key.map(formatFieldValue).join(' ')
+  return changes.size === 0 ? `what changes? update ${table.name} ${typed} column=value` : { key: encodePrimaryKey(key), changes }
 }
 
-function exampleKey({ key, columns }: Table): string {
-  return key.map((name) => KINDS[columns.find((column) => column.name === name)?.kind ?? 'text'].example).join(' ')
+function exampleKey({ key, columns }: FragmentedTable): string {
+  return key.map((name) => COLUMN_TYPES[columns.find((column) => column.name === name)?.kind ?? 'text'].example).join(' ')
 }
 
-/** Rows apart: only the key's own ranges tell where a row is. Columns apart: those that have the columns. */
-function whoMayHave(table: Table, { key, changes }: Wanted): readonly Fragment[] {
+/** Horizontal fragments can be pruned only if the range column is part of the key; vertical ones are pruned by the changed columns. */
+function fragmentsToUpdate(table: FragmentedTable, { key, changes }: RowUpdate): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
-  if (rangeColumn !== null && table.key.includes(rangeColumn)) return homesOf(table, keyRow(table, key))
+  if (rangeColumn !== null && table.key.includes(rangeColumn)) return fragmentsForRow(table, primaryKeyColumns(table, key))
   return rangeColumn === null ? fragments.filter(({ columns }) => columns.some((name) => changes.has(name))) : fragments
 }
 
-function noRow(scene: Scene, key: string, asked: readonly Fragment[]): Answer {
-  return refused('no-row', `${scene.table.name} has no row ${key}, or only a part of it (${askedOf(scene, asked)})`)
+function noRow(context: StatementContext, key: string, asked: readonly TableFragment[]): StatementResult {
+  return statementFailure('no-row', `${context.table.name} has no row ${key}, or only a part of it (${formatGroupsAsked(context, asked)})`)
 }
 
-function changed({ columns }: Copy, changes: Row): Row {
-  return new Map([...readStored(columns ?? ''), ...changes])
+function withChanges({ columns }: RowCopy, changes: TableRow): TableRow {
+  return new Map([...decodeColumns(columns ?? ''), ...changes])
 }
 
-function* changeColumns(scene: Scene, { key, changes }: Wanted, { copies, silence }: Reading, asked: readonly Fragment[]): Work {
-  if (silence !== null) return silence
-  if (!copies.every(hasRow)) return noRow(scene, key, asked)
-  return writtenTo(scene, asked, yield copies.map((copy) => replace(copy, { columns: storedText(copy.fragment, changed(copy, changes)) })))
+function* updateVertical(
+  context: StatementContext,
+  { key, changes }: RowUpdate,
+  { copies, failure: readFailure }: RowCopiesRead,
+  asked: readonly TableFragment[],
+): StatementRun {
+  if (readFailure !== null) return readFailure
+  if (!copies.every(hasRow)) return noRow(context, key, asked)
+  return combineWriteResults(
+    context,
+    asked,
+    yield copies.map((copy) => casRequest(copy, { columns: encodeColumns(copy.fragment, withChanges(copy, changes)) })),
+  )
 }
 
-function* changeRow(scene: Scene, wanted: Wanted, { copies, silence }: Reading, asked: readonly Fragment[]): Work {
-  const { table } = scene
-  const { key, changes } = wanted
+function* updateHorizontal(
+  context: StatementContext,
+  rowUpdate: RowUpdate,
+  { copies, failure: readFailure }: RowCopiesRead,
+  asked: readonly TableFragment[],
+): StatementRun {
+  const { table } = context
+  const { key, changes } = rowUpdate
   const found = copies.filter(hasRow)
   const [first] = found
-  if (silence !== null && found.length !== 1) return silence
-  if (first === undefined) return noRow(scene, key, asked)
-  const why = whyAmbiguous(table, wanted, found)
-  if (why !== null) return refused('two-rows', why)
-  const row = new Map([...keyRow(table, key), ...changed(first, changes)])
-  const [home] = homesOf(table, row)
-  if (home === undefined) return refused('no-range', whyNowhere(table, row))
-  const to = copies.find(({ fragment }) => fragment === home)
-  if (to === undefined) return refused('timeout', silence?.why ?? 'no answer in time')
-  const columns = storedText(home, row)
+  if (readFailure !== null && found.length !== 1) return readFailure
+  if (first === undefined) return noRow(context, key, asked)
+  const why = whyAmbiguous(table, rowUpdate, found)
+  if (why !== null) return statementFailure('two-rows', why)
+  const row = new Map([...primaryKeyColumns(table, key), ...withChanges(first, changes)])
+  const [targetFragment] = fragmentsForRow(table, row)
+  if (targetFragment === undefined) return statementFailure('no-range', formatNoFragmentError(table, row))
+  const to = copies.find(({ fragment }) => fragment === targetFragment)
+  if (to === undefined) return statementFailure('timeout', readFailure?.why ?? 'no answer in time')
+  const columns = encodeColumns(targetFragment, row)
   const from = found.filter((copy) => copy !== to)
-  if (from.length > 0) return yield* moveRow(scene, { from, to, columns, asked })
-  const [answer = { outcome: 'info' }] = yield [replace(to, { columns })]
-  return writtenTo(
-    scene,
+  if (from.length > 0) return yield* moveRow(context, { from, to, columns, asked })
+  const [answer = { outcome: 'info' }] = yield [casRequest(to, { columns })]
+  return combineWriteResults(
+    context,
     asked,
     asked.map(() => answer),
   )
 }
 
 /**
- * Two inserts of one key leave two copies, and so did an interrupted move of an earlier version. Either may hold acknowledged values, so they are merged
- * only by an update that names every column in which they differ. Null if this one does.
+ * Two inserts of one key leave two copies, as did an interrupted move in earlier versions. Either may hold acknowledged values, so an
+ * update merges them only if it sets every column in which they differ. Returns null if this one does.
  */
-function whyAmbiguous(table: Table, { key, changes }: Wanted, found: readonly Copy[]): string | null {
-  const rows = found.map((copy) => changed(copy, changes))
+function whyAmbiguous(table: FragmentedTable, { key, changes }: RowUpdate, found: readonly RowCopy[]): string | null {
+  const rows = found.map((copy) => withChanges(copy, changes))
   const valuesOf = (column: string): readonly (string | null)[] => [...new Set(rows.map((row) => row.get(column) ?? null))]
-  const open = columnNames(table).filter((column) => valuesOf(column).length > 1)
-  if (open.length === 0) return null
+  const differing = columnNames(table).filter((column) => valuesOf(column).length > 1)
+  if (differing.length === 0) return null
   const places = found.map(({ fragment }) => fragment.name).join(' and in ')
-  const choices = open
+  const choices = differing
     .filter((column) => column !== table.rangeColumn)
-    .map((column) => `${column} is ${valuesOf(column).map(valueText).join(' or ')}`)
+    .map((column) => `${column} is ${valuesOf(column).map(formatFieldValue).join(' or ')}`)
   const question = choices.length === 0 ? 'say where it belongs' : `${choices.join(', ')}; say which values stay`
-  const fields = fieldsText([...changes, ...open.map((column) => [column, valuesOf(column)[0] ?? null] as const)])
-  return `row ${key} is in ${places}; ${question}: update ${table.name} ${keyValues(key).map(valueText).join(' ')} ${fields}`
+  const fields = formatRowFields([...changes, ...differing.map((column) => [column, valuesOf(column)[0] ?? null] as const)])
+  return `row ${key} is in ${places}; ${question}: update ${table.name} ${decodePrimaryKey(key).map(formatFieldValue).join(' ')} ${fields}`
 }

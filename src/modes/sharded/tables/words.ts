@@ -1,33 +1,36 @@
-/** Rows and questions as text: `101 Rubi Boim "Tel Aviv" null`, `city="Tel Aviv" show=fname`. So they are typed, stored, and written in the history. */
+/**
+ * The text syntax of rows and queries, such as `101 Rubi "Tel Aviv" null` or `city="Tel Aviv" show=fname`. It is used in commands, in
+ * storage and in histories.
+ */
 
-export interface Word {
-  /** Of `city=Haifa`; null for a word without one. */
+export interface RowField {
+  /** The name before `=`; null for a positional value. */
   readonly name: string | null
-  /** Null is the word null without quotes. */
+  /** An unquoted `null` parses as null. */
   readonly value: string | null
 }
 
-const WORD = /(?:([A-Za-z][\w-]*)=)?(?:"((?:[^"\\]|\\.)*)"|([^\s"]*))/y
+const FIELD_PATTERN = /(?:([A-Za-z][\w-]*)=)?(?:"((?:[^"\\]|\\.)*)"|([^\s"]*))/y
 const BARE = /^[^\s"\\=]+$/
 
-export function readWords(text: string): readonly Word[] {
-  const words: Word[] = []
+export function parseRowFields(text: string): readonly RowField[] {
+  const fields: RowField[] = []
   for (let at = skipBlanks(text, 0); at < text.length; at = skipBlanks(text, at)) {
-    WORD.lastIndex = at
-    const [all = '', name = null, quoted, bare = ''] = WORD.exec(text) ?? []
-    // A quote that is never closed is an ordinary sign.
+    FIELD_PATTERN.lastIndex = at
+    const [all = '', name = null, quoted, bare = ''] = FIELD_PATTERN.exec(text) ?? []
+    // An unclosed quote is an ordinary character.
     const taken = all === '' ? text.charAt(at) : all
     at += taken.length
-    if (quoted !== undefined) words.push({ name, value: unescaped(quoted) })
-    else if (all === '') words.push({ name, value: taken })
-    else words.push({ name, value: bare === 'null' ? null : bare })
+    if (quoted !== undefined) fields.push({ name, value: unescaped(quoted) })
+    else if (all === '') fields.push({ name, value: taken })
+    else fields.push({ name, value: bare === 'null' ? null : bare })
   }
-  return words
+  return fields
 }
 
-/** The words with their values in the composed form (NFC), in which tables store and compare text: the two spellings of ë are one value. */
-export function readValues(text: string): readonly Word[] {
-  return readWords(text).map(({ name, value }) => ({ name, value: value?.normalize('NFC') ?? null }))
+/** Parses fields and normalises their values to NFC, in which tables store and compare text, so that both encodings of ë are equal. */
+export function parseNormalizedFields(text: string): readonly RowField[] {
+  return parseRowFields(text).map(({ name, value }) => ({ name, value: value?.normalize('NFC') ?? null }))
 }
 
 function skipBlanks(text: string, from: number): number {
@@ -44,13 +47,13 @@ function unescaped(text: string): string {
   }
 }
 
-/** As it is typed: in quotes only where it must be. */
-export function valueText(value: string | null): string {
+/** Formats a value, with quotes only where they are needed. */
+export function formatFieldValue(value: string | null): string {
   if (value === null) return 'null'
   return BARE.test(value) && value !== 'null' ? value : JSON.stringify(value)
 }
 
-/** `city="Tel Aviv" account=Normal` */
-export function fieldsText(fields: Iterable<readonly [name: string, value: string | null]>): string {
-  return [...fields].map(([name, value]) => `${name}=${valueText(value)}`).join(' ')
+/** Formats fields as in `city="Tel Aviv" account=Normal`. */
+export function formatRowFields(fields: Iterable<readonly [name: string, value: string | null]>): string {
+  return [...fields].map(([name, value]) => `${name}=${formatFieldValue(value)}`).join(' ')
 }

@@ -1,58 +1,64 @@
 /**
- * An operation on a table, step by step: each step asks some fragments at the same time and waits for all of them. It knows no time and no network:
- * whoever runs it carries the questions to the groups.
+ * A table statement is a generator: each step yields a batch of parallel fragment requests and resumes with all their results. It has no
+ * clock and no network; its caller sends the requests.
  */
 import type { Operation, OperationResult } from '../../../machine/contract.ts'
-import type { PlacedPart } from '../shard-map.ts'
-import { allRowsKey } from './keys.ts'
-import type { Fragment, Table } from './schema.ts'
+import type { AssignedShard } from '../shard-map.ts'
+import { fragmentScanKey } from './keys.ts'
+import type { FragmentedTable, TableFragment } from './schema.ts'
 
-export interface Ask extends Pick<Operation, 'f' | 'key' | 'value'> {
-  readonly fragment: Fragment
+export interface FragmentRequest extends Pick<Operation, 'f' | 'key' | 'value'> {
+  readonly fragment: TableFragment
 }
 
-export type Answer = Omit<OperationResult, 'id' | 'attempts'>
+export type StatementResult = Omit<OperationResult, 'id' | 'attempts'>
 
-/** Answers come in the order of the questions. */
-export type Steps<Result> = Generator<readonly Ask[], Result, readonly Answer[]>
+/** Results are passed back in the order of the requests. */
+export type StatementSteps<Result> = Generator<readonly FragmentRequest[], Result, readonly StatementResult[]>
 
-export type Work = Steps<Answer>
+export type StatementRun = StatementSteps<StatementResult>
 
-/** What an operation is about, and who has the fragments. */
-export interface Scene {
-  readonly table: Table
-  /** The part that it lies in now, and who has that: parts are joined and cut. Null while nobody has told. */
-  partOf(fragment: Fragment): Pick<PlacedPart, 'id' | 'group'> | null
-  /** `none`, or a known-bad variant. */
+/** The statement's table, and where its fragments are stored. */
+export interface StatementContext {
+  readonly table: FragmentedTable
+  /**
+   * Returns the shard that currently contains the fragment (splits and merges can change it) and its group, or null if no shard map is
+   * known.
+   */
+  shardOf(fragment: TableFragment): Pick<AssignedShard, 'id' | 'group'> | null
+  /** `none`, or the name of a known-bad variant. */
   readonly bug: string
 }
 
-export function refused(code: string, why: string): Answer {
+export function statementFailure(code: string, why: string): StatementResult {
   return { outcome: 'fail', code, why }
 }
 
-/** `asked 1 of 2`: groups, of those that have a fragment of the table. */
-export function askedOf(scene: Scene, asked: readonly Fragment[]): string {
-  return `asked ${groupsOf(scene, asked).length} of ${groupsOf(scene, scene.table.fragments).length}`
+/** Formats `asked 1 of 2`: the groups contacted, out of those that hold a fragment of the table. */
+export function formatGroupsAsked(context: StatementContext, asked: readonly TableFragment[]): string {
+  return `asked ${groupsOfFragments(context, asked).length} of ${groupsOfFragments(context, context.table.fragments).length}`
 }
 
-export function groupsOf({ partOf }: Scene, fragments: readonly Fragment[]): readonly string[] {
-  return [...new Set(fragments.flatMap((fragment) => partOf(fragment)?.group ?? []))].sort()
+export function groupsOfFragments({ shardOf }: StatementContext, fragments: readonly TableFragment[]): readonly string[] {
+  return [...new Set(fragments.flatMap((fragment) => shardOf(fragment)?.group ?? []))].sort()
 }
 
-/** Its group did answer: it has more rows of this fragment than fit in an answer. */
-export function hasTooMany(answer: Answer | undefined): answer is Answer {
+export function hasTooManyRows(answer: StatementResult | undefined): answer is StatementResult {
   return answer?.code === 'too-many-rows'
 }
 
-/** `g1 and g2 did not answer`; or why one of them could not. */
-export function silentWords(scene: Scene, silent: readonly Fragment[], answers: readonly Answer[]): string {
-  const full = answers.find(hasTooMany)
+/** Formats `g1 and g2 did not answer`, or the reason if a scan was too large. */
+export function formatUnanswered(
+  context: StatementContext,
+  unanswered: readonly TableFragment[],
+  answers: readonly StatementResult[],
+): string {
+  const full = answers.find(hasTooManyRows)
   if (full?.why !== undefined) return full.why
-  const groups = groupsOf(scene, silent)
+  const groups = groupsOfFragments(context, unanswered)
   return `${groups.length === 0 ? 'no group' : groups.join(' and ')} ${groups.length === 0 ? 'answered' : 'did not answer'}`
 }
 
-export function askAll({ table }: Scene, fragment: Fragment): Ask {
-  return { fragment, f: 'get', key: allRowsKey(table, fragment), value: null }
+export function fragmentScanRequest({ table }: StatementContext, fragment: TableFragment): FragmentRequest {
+  return { fragment, f: 'get', key: fragmentScanKey(table, fragment), value: null }
 }

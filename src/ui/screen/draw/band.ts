@@ -1,19 +1,19 @@
-/** Parts of the keys as a band: a cell each, or more where there is room. */
-import type { Row, Style } from '../../style.ts'
-import { type Cell, joinCells } from './cells.ts'
+/** Draws a sequence of shards, ring partitions or tasks as a band, with one or more cells per item. */
+import type { Style, StyledRow } from '../../style.ts'
+import { joinCells, type ScreenCell } from './cells.ts'
 
-const MOST_ROWS = 4
-const MOST_CELLS = 4
+const MAX_ROWS = 4
+const MAX_CELLS = 4
 
-/** Each row goes on where the one above ends. */
-export function bandRows(parts: readonly Cell[], columns: number, style: Style): readonly Row[] {
-  const each = Math.max(1, Math.min(MOST_CELLS, Math.floor(columns / parts.length)))
-  const perRow = Math.max(1, Math.floor(columns / each))
-  const rows: Row[] = []
-  for (let first = 0; first < parts.length && rows.length < MOST_ROWS; first += perRow) {
-    const cells = parts.slice(first, first + perRow).flatMap((cell) => {
-      const more: Cell = { sign: style.ascii ? '-' : '─', tone: cell.tone }
-      return [cell, ...Array.from({ length: each - 1 }, () => more)]
+/** Wraps the band over at most MAX_ROWS rows. */
+export function bandRows(items: readonly ScreenCell[], columns: number, style: Style): readonly StyledRow[] {
+  const cellsPerItem = Math.max(1, Math.min(MAX_CELLS, Math.floor(columns / items.length)))
+  const perRow = Math.max(1, Math.floor(columns / cellsPerItem))
+  const rows: StyledRow[] = []
+  for (let first = 0; first < items.length && rows.length < MAX_ROWS; first += perRow) {
+    const cells = items.slice(first, first + perRow).flatMap((cell) => {
+      const filler: ScreenCell = { sign: style.ascii ? '-' : '─', tone: cell.tone }
+      return [cell, ...Array.from({ length: cellsPerItem - 1 }, () => filler)]
     })
     rows.push(joinCells(cells))
   }

@@ -1,8 +1,8 @@
-/** How much of some work is done, as a row of cells. */
+/** Draws a progress bar. */
 import { type Span, type Style, span } from '../../style.ts'
 
-export function barSpans(share: number, cells: number, style: Style): readonly Span[] {
-  const full = Math.round(Math.max(0, Math.min(1, share)) * cells)
+export function progressBarSpans(fraction: number, cells: number, style: Style): readonly Span[] {
+  const full = Math.round(Math.max(0, Math.min(1, fraction)) * cells)
   const [done, left] = style.ascii ? ['#', '.'] : ['█', '░']
   return [span(done.repeat(full), 'accent'), span(left.repeat(cells - full), 'dim')]
 }

@@ -1,10 +1,10 @@
-/** Time in few cells. */
+/** Compact formats for times and durations. */
 
-/** From here on tenths say nothing that is worth their cells. */
+/** From this many seconds on, tenths are omitted to save width. */
 const WITHOUT_TENTHS_S = 6_000
 
-/** `12.3s`, `3:05.2`, `100:05`, and with `fine` thousandths. */
-export function clock(ns: number, fine = false): string {
+/** Formats `12.3s`, `3:05.2` or `100:05`. With `fine`, shows milliseconds. */
+export function formatRunTime(ns: number, fine = false): string {
   const digits = fine ? 3 : 1
   const scale = 10 ** digits
   const units = Math.floor(Math.max(0, ns) / (1e9 / scale))
@@ -15,13 +15,13 @@ export function clock(ns: number, fine = false): string {
   return seconds < WITHOUT_TENTHS_S || fine ? `${whole}.${part}` : whole
 }
 
-/** Since the run began: `+12.3s`, `+3:05.2`. */
-export function since(ns: number): string {
-  return `+${clock(ns)}`
+/** Formats an offset from the start of the run: `+12.3s`, `+3:05.2`. */
+export function formatRunOffset(ns: number): string {
+  return `+${formatRunTime(ns)}`
 }
 
-/** How long, in at most six cells: `340us`, `1.2ms`, `45ms`, `2.3s`. */
-export function took(us: number): string {
+/** Formats a duration in at most six cells: `340us`, `1.2ms`, `45ms`, `2.3s`. */
+export function formatMicros(us: number): string {
   if (us < 1000) return `${Math.round(us)}us`
   if (us < 10_000) return `${(us / 1000).toFixed(1)}ms`
   if (us < 1_000_000) return `${Math.round(us / 1000)}ms`

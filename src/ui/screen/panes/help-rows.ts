@@ -1,42 +1,44 @@
-/** Help in place of the body: short, a topic at a time. */
+/** The help pane, which replaces the screen's body and shows one topic at a time. */
 import { textWidth } from '../../../lab/execute/text-width.ts'
-import type { ShownWords } from '../../../modes/lead-words.ts'
-import type { Banner } from '../../../modes/mode.ts'
-import { aboutCommand, foldedText } from '../../answer-rows.ts'
-import { fitRow, type Row, type Style, span } from '../../style.ts'
-import { described } from '../draw/cells.ts'
-import { sign } from '../signs.ts'
+import type { DisplayLabels } from '../../../modes/lead-words.ts'
+import type { ModeBanner } from '../../../modes/mode.ts'
+import { labelCommand, wrapToRows } from '../../answer-rows.ts'
+import { fitRow, type Style, type StyledRow, span } from '../../style.ts'
+import { definitionRows } from '../draw/cells.ts'
+import { glyphFor } from '../signs.ts'
 import type { Area, BodyView } from '../types.ts'
-import { viewLine } from '../view-words.ts'
+import { viewHelpEntry } from '../view-words.ts'
 
-interface Topic {
+interface HelpTopic {
   readonly name: string
-  readonly lines: readonly (readonly [what: string, means: string])[]
+  readonly lines: readonly (readonly [term: string, description: string])[]
 }
 
 export interface HelpInput {
   readonly topic: number
   readonly views: readonly BodyView[]
-  /** Of the mode that runs, whose commands help offers. */
-  readonly banner: Banner | null
-  /** The mode has a leader and a log, and so their signs; null: it has not. */
-  readonly led: ShownWords | null
-  /** What to type in another terminal for the dashboard of this lab, if anything. */
+  /** The current mode's banner, which supplies the example commands. */
+  readonly banner: ModeBanner | null
+  /** The mode's terms for leader and term; null if it has no single leader and log. */
+  readonly led: DisplayLabels | null
+  /** The command that opens this lab's dashboard in another terminal, or null. */
   readonly dashboard: string | null
 }
 
-/** What each of the mode's three commands is. */
-const TRIES = [
+/** Descriptions of the banner's three example commands. */
+const EXAMPLE_DESCRIPTIONS = [
   'writes a key',
   'a fault: it names nodes, n3, or what they are; help sets has the words',
   'reads the key: is it still there?',
 ]
 
-function startTopic(banner: Banner | null): Topic {
+function startTopic(banner: ModeBanner | null): HelpTopic {
   return {
     name: 'start',
     lines: [
-      ...TRIES.flatMap((means, at) => (banner?.tries[at] === undefined ? [] : [[banner.tries[at], means] as const])),
+      ...EXAMPLE_DESCRIPTIONS.flatMap((description, at) =>
+        banner?.tries[at] === undefined ? [] : [[banner.tries[at], description] as const],
+      ),
       ['recover', 'undoes every fault and waits until it is healthy'],
       ['check', 'was every promise of the store kept?'],
       ['load start', 'clients that write and read all the time; load stop'],
@@ -46,7 +48,7 @@ function startTopic(banner: Banner | null): Topic {
   }
 }
 
-const STILL: readonly Topic[] = [
+const STATIC_TOPICS: readonly HelpTopic[] = [
   {
     name: 'keys',
     lines: [
@@ -75,25 +77,25 @@ const STILL: readonly Topic[] = [
   },
 ]
 
-/** `pictures`: what the signs on the screen mean, with the signs in force. */
-function signsTopic(led: ShownWords | null, style: Style): Topic {
-  const of = (...names: readonly Parameters<typeof sign>[0][]): string => names.map((name) => sign(name, style)).join(' ')
-  const roles = [of('lead', 'seek', 'plain'), 'a node that leads, that wants to, that follows'] as const
+/** Explains the screen's glyphs, using the current character set. */
+function glyphsTopic(led: DisplayLabels | null, style: Style): HelpTopic {
+  const glyphs = (...names: readonly Parameters<typeof glyphFor>[0][]): string => names.map((name) => glyphFor(name, style)).join(' ')
+  const roles = [glyphs('lead', 'seek', 'plain'), 'a node that leads, that wants to, that follows'] as const
   const entries = (term: string) =>
-    [of('solid', 'hollow', 'lost'), `an entry of the log: committed, not yet, overwritten; coloured by ${term}`] as const
+    [glyphs('solid', 'hollow', 'lost'), `an entry of the log: committed, not yet, overwritten; coloured by ${term}`] as const
   const numbered = (term: string) =>
     [
-      `3${sign('solid', style).repeat(2)}7`,
+      `3${glyphFor('solid', style).repeat(2)}7`,
       `four entries: three of ${term} 3, one of ${term} 7. A number is the first entry of its ${term}`,
     ] as const
   return {
     name: 'signs',
     lines: [
       ...(led === null ? [] : [roles]),
-      [of('starting', 'asleep', 'dead'), 'starting, asleep, dead'],
+      [glyphs('starting', 'asleep', 'dead'), 'starting, asleep, dead'],
       ...(led === null ? [] : [entries(led.term), numbered(led.term)]),
-      [of('healthy', 'degraded', 'unhealthy'), 'works; works, but servers or links are missing; does not work'],
-      [of('fault', 'undone'), 'something was broken, or mended'],
+      [glyphs('healthy', 'degraded', 'unhealthy'), 'works; works, but servers or links are missing; does not work'],
+      [glyphs('fault', 'undone'), 'something was broken, or mended'],
       [style.ascii ? '+--+' : '╭──╮', 'a frame around servers that reach each other; red: clients get no answer there'],
       ['f=2', 'in the top row: the store is made to work while so many nodes are down'],
       ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
@@ -101,26 +103,26 @@ function signsTopic(led: ShownWords | null, style: Style): Topic {
   }
 }
 
-function topicsOf(input: HelpInput, style: Style): readonly Topic[] {
+function topicsOf(input: HelpInput, style: Style): readonly HelpTopic[] {
   const { views, banner, led } = input
-  const listed: Topic = { name: 'views', lines: views.map((view) => viewLine(view, banner)) }
-  return [startTopic(banner), ...STILL, signsTopic(led, style), ...(views.length === 0 ? [] : [listed])]
+  const viewsTopic: HelpTopic = { name: 'views', lines: views.map((view) => viewHelpEntry(view, banner)) }
+  return [startTopic(banner), ...STATIC_TOPICS, glyphsTopic(led, style), ...(views.length === 0 ? [] : [viewsTopic])]
 }
 
-export function helpRows(input: HelpInput, area: Area, style: Style): readonly Row[] {
+export function helpRows(input: HelpInput, area: Area, style: Style): readonly StyledRow[] {
   const topics = topicsOf(input, style)
   const at = ((input.topic % topics.length) + topics.length) % topics.length
   const lines = topics[at]?.lines ?? []
-  const width = Math.max(...lines.map(([what]) => textWidth(what))) + 5
+  const width = Math.max(...lines.map(([term]) => textWidth(term))) + 5
   const tabs = topics.flatMap(({ name }, index) => [span(' '), span(` ${name} `, index === at ? 'reverse' : 'dim')])
-  const about = lines.flatMap(([what, means]) => described(`  ${what}`, means, width, area.columns))
-  const watched = at === 0 && input.dashboard !== null ? dashboardRows(input.dashboard, width, area.columns) : []
-  const rows: Row[] = [tabs, [], ...about, ...watched]
+  const entryRows = lines.flatMap(([term, description]) => definitionRows(`  ${term}`, description, width, area.columns))
+  const dashboardHelp = at === 0 && input.dashboard !== null ? dashboardRows(input.dashboard, width, area.columns) : []
+  const rows: StyledRow[] = [tabs, [], ...entryRows, ...dashboardHelp]
   return rows.slice(0, area.rows).map((row) => fitRow(row, area.columns))
 }
 
-function dashboardRows(command: string, wordCells: number, columns: number): readonly Row[] {
-  const [words = '', ...own] = aboutCommand('in another terminal:', command, columns - wordCells)
-  const below = foldedText(own, columns - 2).map((row): Row => [span('  '), ...row])
-  return [...described('  dashboard', words, wordCells, columns), ...below]
+function dashboardRows(command: string, wordCells: number, columns: number): readonly StyledRow[] {
+  const [label = '', ...commandLines] = labelCommand('in another terminal:', command, columns - wordCells)
+  const below = wrapToRows(commandLines, columns - 2).map((row): StyledRow => [span('  '), ...row])
+  return [...definitionRows('  dashboard', label, wordCells, columns), ...below]
 }

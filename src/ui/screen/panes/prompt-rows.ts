@@ -1,26 +1,26 @@
-/** The rows at the bottom: the line being typed, what could stand in it, and which keys do what now. */
+/** The bottom rows of the screen: the input line, completions or errors, and key hints. */
 import { cutToWidth, ellipsize, printable, textWidth } from '../../../lab/execute/text-width.ts'
-import type { Banner } from '../../../modes/mode.ts'
-import { type EditorState, isMissed } from '../../line-editor.ts'
-import { fitRow, type Row, rowWidth, type Span, type Style, span } from '../../style.ts'
+import type { ModeBanner } from '../../../modes/mode.ts'
+import { type EditorState, isSearchFailing } from '../../line-editor.ts'
+import { fitRow, rowWidth, type Span, type Style, type StyledRow, span } from '../../style.ts'
 import type { ScreenState } from '../screen-state.ts'
-import { sign } from '../signs.ts'
+import { glyphFor } from '../signs.ts'
 import type { BodyView } from '../types.ts'
-import { viewWords } from '../view-words.ts'
+import { viewLabels } from '../view-words.ts'
 
 export interface PromptRow {
-  readonly row: Row
-  /** Where the cursor stands; null: the keyboard is not the line's. */
+  readonly row: StyledRow
+  /** The cursor's column; null if the input line does not have the focus. */
   readonly column: number | null
 }
 
-/** Where the cursor is comes from state, never from what was drawn. */
+/** Renders the input line, and computes the cursor column from the editor's state. */
 export function promptRow(state: ScreenState, ghost: string | null, columns: number, style: Style): PromptRow {
   const { editor, focus } = state
   if (focus === 'filter') {
-    const head = ` / ${printable(filterOf(state))}`
+    const head = ` / ${printable(currentFilter(state))}`
     return {
-      row: fitRow([span(' /', 'accent'), span(` ${printable(filterOf(state))}`)], columns),
+      row: fitRow([span(' /', 'accent'), span(` ${printable(currentFilter(state))}`)], columns),
       column: Math.min(columns - 1, textWidth(head)),
     }
   }
@@ -31,42 +31,42 @@ export function promptRow(state: ScreenState, ghost: string | null, columns: num
   return lineRow(editor, ghost, columns, style)
 }
 
-function filterOf({ view, views }: ScreenState): string {
+function currentFilter({ view, views }: ScreenState): string {
   return views[view]?.filter ?? ''
 }
 
 function lineRow(editor: EditorState, ghost: string | null, columns: number, style: Style): PromptRow {
-  const found = isMissed(editor) ? 'no' : 'search'
-  const glyph = editor.search === null ? `${sign('prompt', style)} ` : `(${found} "${printable(editor.search.query)}") `
+  const found = isSearchFailing(editor) ? 'no' : 'search'
+  const glyph = editor.search === null ? `${glyphFor('prompt', style)} ` : `(${found} "${printable(editor.search.query)}") `
   const head = cutToWidth(glyph, Math.max(0, columns - 8))
   const room = Math.max(1, columns - textWidth(head) - 1)
   const line = printable(editor.line)
-  const { from, column } = slide(line, printable(editor.line.slice(0, editor.cursor)).length, room)
+  const { from, column } = horizontalScroll(line, printable(editor.line.slice(0, editor.cursor)).length, room)
   const shown = cutToWidth(line.slice(from), room)
   const rest = ghost?.startsWith(editor.line) ? ellipsize(printable(ghost.slice(editor.line.length)), room - textWidth(shown)) : ''
   return { row: [span(head, 'accent'), span(shown, 'bold'), span(rest, 'dim')], column: textWidth(head) + column }
 }
 
-/** Where to begin drawing so that the cursor is in view: half a screen back whenever it would leave on the right. */
-function slide(line: string, cursor: number, room: number): { readonly from: number; readonly column: number } {
-  const whole = textWidth(line.slice(0, cursor))
-  if (whole <= room) return { from: 0, column: whole }
+/** Scrolls a long line by half a screen whenever the cursor would pass the right edge. */
+function horizontalScroll(line: string, cursor: number, room: number): { readonly from: number; readonly column: number } {
+  const cursorCells = textWidth(line.slice(0, cursor))
+  if (cursorCells <= room) return { from: 0, column: cursorCells }
   const half = Math.max(1, Math.floor(room / 2))
-  const hidden = Math.ceil((whole - room) / half) * half
+  const hidden = Math.ceil((cursorCells - room) / half) * half
   const from = cutToWidth(line, hidden).length
   return { from, column: textWidth(line.slice(from, cursor)) }
 }
 
-/** Candidates before errors before a tip; one row that is always there, so that nothing jumps. */
-export function hintRow({ editor, hint }: ScreenState, tip: string, columns: number): Row {
+/** Shows completions, or else an error, or else the tip. The row is always present, so that the layout does not shift. */
+export function hintRow({ editor, hint }: ScreenState, tip: string, columns: number): StyledRow {
   if (editor.choice !== null)
-    return fitRow([span('  '), ...choiceSpans(editor.choice.candidates, editor.choice.chosen, columns - 2)], columns)
+    return fitRow([span('  '), ...completionSpans(editor.choice.candidates, editor.choice.chosen, columns - 2)], columns)
   if (hint !== null) return fitRow([span(`  ${printable(hint.text).replaceAll('\n', ' ')}`, hint.tone)], columns)
   return fitRow([span(`  ${tip}`, 'dim')], columns)
 }
 
-/** The chosen candidate is always among those shown. */
-function choiceSpans(candidates: readonly string[], chosen: number, cells: number): Row {
+/** Pages through the candidates so that the selected one is visible. */
+function completionSpans(candidates: readonly string[], chosen: number, cells: number): StyledRow {
   let first = 0
   let width = 0
   for (let at = 0; at <= chosen; at++) {
@@ -80,47 +80,47 @@ function choiceSpans(candidates: readonly string[], chosen: number, cells: numbe
   return candidates.slice(first).map((word, at) => span(`${word}  `, first + at === chosen ? 'reverse' : 'plain'))
 }
 
-export interface KeysInput {
+export interface KeyHintsInput {
   readonly state: ScreenState
   readonly views: readonly BodyView[]
-  /** Of the mode that runs. */
-  readonly banner: Banner | null
-  /** What the guide's keys do, null without one. */
+  /** The current mode's banner. */
+  readonly banner: ModeBanner | null
+  /** The lesson's key hints; null outside a lesson. */
   readonly guide: string | null
 }
 
-export type Hint = readonly [key: string, does: string]
+export type KeyHint = readonly [key: string, action: string]
 
-export const FILTER_HINTS: readonly Hint[] = [
+export const FILTER_HINTS: readonly KeyHint[] = [
   ['Enter', 'keeps it'],
   ['Esc', 'shows everything'],
   ['!word', 'must not occur'],
 ]
 
-/** What the other keys take at least, the way out among them. Cells. */
-const OTHER_KEYS = 36
+/** Width reserved for the other key hints, including the quit key. */
+const OTHER_HINTS_CELLS = 36
 
-/** Each view by its name where all have room, else that there are views at all. */
-function viewHints(views: readonly BodyView[], banner: Banner | null, columns: number): readonly Hint[] {
+/** Names each view if all names fit, or else gives only the range of digits. */
+function viewHints(views: readonly BodyView[], banner: ModeBanner | null, columns: number): readonly KeyHint[] {
   if (views.length === 0) return []
-  const named: readonly Hint[] = [['1', 'lab'], ...views.map((view): Hint => [view.digit, viewWords(view, banner).name])]
-  const width = named.reduce((sum, [key, does]) => sum + key.length + does.length + 3, 0)
-  return width + OTHER_KEYS <= columns ? named : [[`1-${views.at(-1)?.digit ?? ''}`, 'views']]
+  const named: readonly KeyHint[] = [['1', 'lab'], ...views.map((view): KeyHint => [view.digit, viewLabels(view, banner).name])]
+  const width = named.reduce((sum, [key, action]) => sum + key.length + action.length + 3, 0)
+  return width + OTHER_HINTS_CELLS <= columns ? named : [[`1-${views.at(-1)?.digit ?? ''}`, 'views']]
 }
 
-/** What the keys do where the keyboard is now. */
-export function keysRow({ state, views, banner, guide }: KeysInput, columns: number, style: Style): Row {
+/** Renders the key hints for the current focus. */
+export function keysRow({ state, views, banner, guide }: KeyHintsInput, columns: number, style: Style): StyledRow {
   return hintsRow(hintsOf(state, viewHints(views, banner, columns), guide, style), state.view, columns)
 }
 
-/** The key of the view that is shown stands out; hints that do not fit are left out from the right. */
-export function hintsRow(hints: readonly Hint[], view: string, columns: number): Row {
+/** Highlights the key of the current view, and drops hints from the right if they do not fit. */
+export function hintsRow(hints: readonly KeyHint[], view: string, columns: number): StyledRow {
   const spans: Span[] = []
-  for (const [key, does] of hints) {
+  for (const [key, action] of hints) {
     const next: readonly Span[] = [
       span(spans.length === 0 ? ' ' : '  '),
       span(key, key === view ? 'reverse' : 'accent'),
-      span(does === '' ? '' : ` ${does}`, 'dim'),
+      span(action === '' ? '' : ` ${action}`, 'dim'),
     ]
     if (rowWidth([...spans, ...next]) > columns) break
     spans.push(...next)
@@ -128,7 +128,7 @@ export function hintsRow(hints: readonly Hint[], view: string, columns: number):
   return spans
 }
 
-function hintsOf({ focus, help, editor }: ScreenState, digits: readonly Hint[], guide: string | null, style: Style): readonly Hint[] {
+function hintsOf({ focus, help, editor }: ScreenState, digits: readonly KeyHint[], guide: string | null, style: Style): readonly KeyHint[] {
   const arrows = style.ascii ? 'up/down' : '↑↓'
   if (help !== null)
     return [
@@ -151,13 +151,13 @@ function hintsOf({ focus, help, editor }: ScreenState, digits: readonly Hint[], 
       ]
     case 'prompt': {
       if (editor.search !== null)
-        return [['ctrl-r', 'older'], ...(isMissed(editor) ? [] : [['Enter', 'runs it'] as const]), ['Esc', 'gives up']]
-      // A guide's keys take much of the row, and the way out comes before the views.
-      const out: Hint = ['ctrl-d', 'leaves']
-      const nodes: Hint = ['Esc', 'nodes']
-      const own: readonly Hint[] =
-        guide === null ? [['?', 'help'], nodes, ...digits, out] : [[guide, ''], ['?', 'help'], out, nodes, ...digits]
-      return [...own, ['Space', 'freezes'], ['Tab', 'completes'], ['/', 'filter'], ['PgUp', 'scrolls']]
+        return [['ctrl-r', 'older'], ...(isSearchFailing(editor) ? [] : [['Enter', 'runs it'] as const]), ['Esc', 'gives up']]
+      // A lesson's hints take much of the row, so put the quit key before the views.
+      const quitHint: KeyHint = ['ctrl-d', 'leaves']
+      const nodes: KeyHint = ['Esc', 'nodes']
+      const primary: readonly KeyHint[] =
+        guide === null ? [['?', 'help'], nodes, ...digits, quitHint] : [[guide, ''], ['?', 'help'], quitHint, nodes, ...digits]
+      return [...primary, ['Space', 'freezes'], ['Tab', 'completes'], ['/', 'filter'], ['PgUp', 'scrolls']]
     }
   }
 }

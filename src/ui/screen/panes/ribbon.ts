@@ -1,96 +1,100 @@
-/** The last minutes as a band: how it was, and below it what was done to it. */
+/** The health timeline: a band of recent cluster health, with fault and repair marks below it. */
 import { printable, textWidth } from '../../../lab/execute/text-width.ts'
 import type { HealthState } from '../../../modes/mode.ts'
-import type { Mark, Scene, Stretch } from '../../../stream/scene.ts'
-import { fitRow, type Row, type Span, type Style, span } from '../../style.ts'
-import { BLANK, type Cell, joinCells } from '../draw/cells.ts'
-import { healthTones, sign, worstFirst } from '../signs.ts'
-import { roughly } from './numbers.ts'
+import type { OpenHealthInterval, Scene, SceneFaultMark } from '../../../stream/scene.ts'
+import { fitRow, type Span, type Style, type StyledRow, span } from '../../style.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { glyphFor, HEALTH_WORST_FIRST, healthTones } from '../signs.ts'
+import { formatRoughDuration } from './numbers.ts'
 
-/** What the band spans: the shortest that holds the whole run, in the end the last minutes. */
+/** Possible time spans of the timeline. The shortest that covers the whole run is used, or else the longest. */
 const SPANS_NS = [30e9, 60e9, 120e9] as const
-/** A state that held for less of a cell than this does not colour it, unless nothing else was there. */
-const SHARE = 0.25
-const LEFT = 8
-const RIGHT = 4
+/** A state must last this fraction of a cell's time to colour it, unless no state does. */
+const MIN_CELL_FRACTION = 0.25
+const LEFT_MARGIN = 8
+const RIGHT_MARGIN = 4
 
-/** Heights, so that the states differ without colour too. */
-const blocks: Readonly<Record<HealthState, readonly [string, string]>> = {
+/** Each state has its own block height, so that the states differ without colour too. */
+const HEALTH_BLOCKS: Readonly<Record<HealthState, readonly [string, string]>> = {
   healthy: ['▂', '_'],
   degraded: ['▅', '='],
   unhealthy: ['█', '#'],
 }
 
-/** What a cell stands for, in nanoseconds. */
+/** Returns the time covered by one cell. */
 function stepNs(cells: number, nowNs: number): number {
-  const span = SPANS_NS.find((one) => nowNs <= one) ?? SPANS_NS[2]
+  const span = SPANS_NS.find((candidate) => nowNs <= candidate) ?? SPANS_NS[2]
   return span / Math.max(1, cells)
 }
 
-/** Two rows: the band, and the marks below it. The ribbon is drawn as it is: whoever has the whole takes its start away. */
-export function ribbonRows(scene: Pick<Scene, 'ribbon' | 'marks' | 'nowNs'>, columns: number, style: Style): readonly Row[] {
-  const cells = columns - LEFT - RIGHT
+/** Returns the band and its marks. The caller must already have removed the startup period from `ribbon`. */
+export function healthTimelineRows(scene: Pick<Scene, 'ribbon' | 'marks' | 'nowNs'>, columns: number, style: Style): readonly StyledRow[] {
+  const cells = columns - LEFT_MARGIN - RIGHT_MARGIN
   if (cells < 10) return []
   const step = stepNs(cells, scene.nowNs)
-  // Cells stand at multiples of a step since the run began: a state does not wander from cell to cell as time goes by.
+  // Align cells to multiples of the step, so that a state does not jitter between cells as time passes.
   const newest = Math.ceil(scene.nowNs / step) - 1
   const first = newest - cells + 1
-  const label = `-${roughly(Math.round((cells * step) / 1e9))}`
-  const band = joinCells(bandCells(scene.ribbon, first, cells, step, scene.nowNs, style))
+  const label = `-${formatRoughDuration(Math.round((cells * step) / 1e9))}`
+  const band = joinCells(healthCells(scene.ribbon, first, cells, step, scene.nowNs, style))
   return [
-    fitRow([span(` ${label.padEnd(LEFT - 1)}`, 'dim'), ...band, span(' now', 'dim')], columns),
-    fitRow([span(' '.repeat(LEFT)), ...markSpans(scene.marks, first, cells, step, style)], columns),
+    fitRow([span(` ${label.padEnd(LEFT_MARGIN - 1)}`, 'dim'), ...band, span(' now', 'dim')], columns),
+    fitRow([span(' '.repeat(LEFT_MARGIN)), ...markSpans(scene.marks, first, cells, step, style)], columns),
   ]
 }
 
-export function bandCells(
-  ribbon: readonly Stretch[],
+export function healthCells(
+  ribbon: readonly OpenHealthInterval[],
   first: number,
   cells: number,
   step: number,
   nowNs: number,
   style: Style,
-): readonly Cell[] {
-  // Each cell looks at every stretch: of a long run only those that reach into the band.
-  const begun = ribbon.findLastIndex(({ fromNs }) => fromNs <= first * step)
-  const seen = ribbon.slice(Math.max(0, begun))
+): readonly ScreenCell[] {
+  // Every cell scans all intervals, so skip those that end before the band starts.
+  const firstIndex = ribbon.findLastIndex(({ fromNs }) => fromNs <= first * step)
+  const visible = ribbon.slice(Math.max(0, firstIndex))
   return Array.from({ length: cells }, (_, at) => {
     const cell = first + at
-    const state = stateIn(seen, cell * step, Math.min(nowNs, (cell + 1) * step))
-    return state === null ? BLANK : { sign: blocks[state][style.ascii ? 1 : 0], tone: healthTones[state] }
+    const state = worstStateIn(visible, cell * step, Math.min(nowNs, (cell + 1) * step))
+    return state === null ? BLANK_CELL : { sign: HEALTH_BLOCKS[state][style.ascii ? 1 : 0], tone: healthTones[state] }
   })
 }
 
-/** The worst state that held for a fair share of the time; an election's short gap is seen where the cells are fine enough. */
-function stateIn(ribbon: readonly Stretch[], fromNs: number, toNs: number): HealthState | null {
-  const held: Record<HealthState, number> = { healthy: 0, degraded: 0, unhealthy: 0 }
+/** Returns the worst state that lasted at least MIN_CELL_FRACTION of the interval, so a brief election shows only at a fine scale. */
+function worstStateIn(ribbon: readonly OpenHealthInterval[], fromNs: number, toNs: number): HealthState | null {
+  const durations: Record<HealthState, number> = { healthy: 0, degraded: 0, unhealthy: 0 }
   for (const [at, { state, fromNs: began }] of ribbon.entries()) {
     const ended = ribbon[at + 1]?.fromNs ?? Number.POSITIVE_INFINITY
-    held[state] += Math.max(0, Math.min(ended, toNs) - Math.max(began, fromNs))
+    durations[state] += Math.max(0, Math.min(ended, toNs) - Math.max(began, fromNs))
   }
-  const enough = (toNs - fromNs) * SHARE
-  return worstFirst.find((state) => held[state] > 0 && held[state] >= enough) ?? worstFirst.find((state) => held[state] > 0) ?? null
+  const threshold = (toNs - fromNs) * MIN_CELL_FRACTION
+  return (
+    HEALTH_WORST_FIRST.find((state) => durations[state] > 0 && durations[state] >= threshold) ??
+    HEALTH_WORST_FIRST.find((state) => durations[state] > 0) ??
+    null
+  )
 }
 
-/** A sign under the moment, and its command where there is room before the next one. */
-function markSpans(marks: readonly Mark[], first: number, cells: number, step: number, style: Style): readonly Span[] {
+/** Places a glyph at the time of each mark, labelled with its command if there is room. */
+function markSpans(marks: readonly SceneFaultMark[], first: number, cells: number, step: number, style: Style): readonly Span[] {
   const placed = marks.map((mark) => ({ mark, cell: Math.floor(mark.atNs / step) - first })).filter(({ cell }) => cell >= 0 && cell < cells)
   const spans: Span[] = []
   let at = 0
   for (const [index, { mark, cell }] of placed.entries()) {
     if (cell < at) continue
     const next = placed.slice(index + 1).find((other) => other.cell > cell)?.cell ?? cells
-    const text = labelled(sign(mark.kind, style), printable(mark.text), cell - at, next - cell)
-    const from = text.endsWith(sign(mark.kind, style)) ? cell + 1 - textWidth(text) : cell
+    const text = labelMark(glyphFor(mark.kind, style), printable(mark.text), cell - at, next - cell)
+    const from = text.endsWith(glyphFor(mark.kind, style)) ? cell + 1 - textWidth(text) : cell
     spans.push(span(' '.repeat(from - at)), span(text, mark.kind === 'fault' ? 'warn' : 'good'))
     at = from + textWidth(text)
   }
   return spans
 }
 
-/** Its words behind the sign, or before it; where neither has room the sign alone, rather than half a word. */
-function labelled(signed: string, words: string, before: number, behind: number): string {
-  const width = textWidth(words) + 1
-  if (width < behind) return signed + words
-  return width < before ? words + signed : signed
+/** Puts the label after the glyph, or else before it. If neither fits, omits the label instead of truncating it. */
+function labelMark(glyph: string, label: string, cellsBefore: number, cellsAfter: number): string {
+  const width = textWidth(label) + 1
+  if (width < cellsAfter) return glyph + label
+  return width < cellsBefore ? label + glyph : glyph
 }

@@ -1,37 +1,37 @@
-/** A node's log as cells, one an entry: the same column is the same index in every row, so that who lags and who disagrees is seen at once. */
-import type { LogStrip, RingPicture } from '../../../modes/face.ts'
-import { isFresh } from '../../../stream/overwritten.ts'
+/** Draws a node's log with one cell per entry. All rows align by log index, so that lag and divergence are visible at a glance. */
+import type { LogStrip, RingLayout } from '../../../modes/face.ts'
+import { isRecentOverwrite } from '../../../stream/overwritten.ts'
 import type { NodeScene } from '../../../stream/scene.ts'
-import type { Row, Style } from '../../style.ts'
-import { BLANK, type Cell, joinCells } from '../draw/cells.ts'
-import { level } from '../draw/spark.ts'
-import { hue, hueBadge, nodeHue, sign } from '../signs.ts'
+import type { Style, StyledRow } from '../../style.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { levelGlyph } from '../draw/spark.ts'
+import { glyphFor, hue, hueBadge, nodeHue } from '../signs.ts'
 
-export interface Window {
+export interface StripWindow {
   readonly first: number
   readonly cells: number
 }
 
-/** A window for each log, by its name: the nodes of one log share a column for each entry. */
-export function stripWindows(nodes: readonly NodeScene[], cells: number): ReadonlyMap<string, Window> {
-  const names = new Set(nodes.map(logOf))
+/** Returns the visible index range of each log, by log name. Replicas of one log share a range. */
+export function stripWindows(nodes: readonly NodeScene[], cells: number): ReadonlyMap<string, StripWindow> {
+  const names = new Set(nodes.map(logNameOf))
   return new Map(
     [...names].map((name) => [
       name,
       stripWindow(
-        nodes.filter((node) => logOf(node) === name),
+        nodes.filter((node) => logNameOf(node) === name),
         cells,
       ),
     ]),
   )
 }
 
-export function logOf({ strip }: NodeScene): string {
+export function logNameOf({ strip }: NodeScene): string {
   return strip?.name ?? ''
 }
 
-/** The newest entries of the longest log, in as many cells as there are and as far back as its node tells. */
-export function stripWindow(nodes: readonly NodeScene[], cells: number): Window {
+/** Returns the newest indexes of the longest log that fit in `cells` and that its node has reported. */
+export function stripWindow(nodes: readonly NodeScene[], cells: number): StripWindow {
   const longest = nodes.reduce<LogStrip | null>(
     (best, { strip }) => (strip !== null && strip.last > (best?.last ?? -1) ? strip : best),
     null,
@@ -42,41 +42,45 @@ export function stripWindow(nodes: readonly NodeScene[], cells: number): Window 
 }
 
 /**
- * Solid: committed. Hollow: not yet. A run begins with the number of its term, where it has a cell for each digit; it stands in the squares of those
- * entries, so that 3, 6 and 9 side by side are three entries and no number. An entry that was dropped or replaced in the last moments is a cross.
+ * Committed entries are solid, uncommitted ones hollow, and recently overwritten ones a cross. The first cells of each term show its
+ * number, if it fits. Each digit is coloured as an entry, so that adjacent terms 3, 6 and 9 do not read as 369.
  */
-export function stripRow(node: NodeScene, window: Window | undefined, nowNs: number, style: Style): Row {
+export function logStripRow(node: NodeScene, window: StripWindow | undefined, nowNs: number, style: Style): StyledRow {
   const { strip } = node
   if (strip === null || window === undefined) return []
   const entries = entriesIn(strip, window)
-  const cells: Cell[] = []
+  const cells: ScreenCell[] = []
   for (let index = window.first; index < window.first + window.cells; index++) {
-    cells.push(isLost(node, index, nowNs) ? { sign: sign('lost', style), tone: 'bad' } : cellOf(strip, entries.get(index), index, style))
+    cells.push(
+      wasJustOverwritten(node, index, nowNs)
+        ? { sign: glyphFor('lost', style), tone: 'bad' }
+        : cellOf(strip, entries.get(index), index, style),
+    )
   }
   return joinCells(cells)
 }
 
-function isLost({ overwritten }: NodeScene, index: number, nowNs: number): boolean {
-  return overwritten !== null && isFresh(overwritten, nowNs) && index >= overwritten.from && index <= overwritten.to
+function wasJustOverwritten({ overwritten }: NodeScene, index: number, nowNs: number): boolean {
+  return overwritten !== null && isRecentOverwrite(overwritten, nowNs) && index >= overwritten.from && index <= overwritten.to
 }
 
-interface Entry {
+interface StripEntry {
   readonly term: number
-  /** Of the term's number, where it stands here. */
+  /** The digit of the term number to show in this cell, if any. */
   readonly digit: string | undefined
 }
 
-function cellOf({ last, commit }: LogStrip, entry: Entry | undefined, index: number, style: Style): Cell {
-  if (index > last) return BLANK
-  // Behind the part of the log that the node told of: it is there, but nobody said of which term.
-  if (entry === undefined) return { sign: sign('dot', style), tone: 'dim' }
+function cellOf({ last, commit }: LogStrip, entry: StripEntry | undefined, index: number, style: Style): ScreenCell {
+  if (index > last) return BLANK_CELL
+  // The entry is older than the reported suffix of the log, so its term is unknown.
+  if (entry === undefined) return { sign: glyphFor('dot', style), tone: 'dim' }
   const isCommitted = index <= commit
-  if (entry.digit === undefined) return { sign: sign(isCommitted ? 'solid' : 'hollow', style), tone: hue(entry.term) }
+  if (entry.digit === undefined) return { sign: glyphFor(isCommitted ? 'solid' : 'hollow', style), tone: hue(entry.term) }
   return { sign: entry.digit, tone: isCommitted ? hueBadge(entry.term) : hue(entry.term) }
 }
 
-function entriesIn({ from, runs }: LogStrip, window: Window): ReadonlyMap<number, Entry> {
-  const entries = new Map<number, Entry>()
+function entriesIn({ from, runs }: LogStrip, window: StripWindow): ReadonlyMap<number, StripEntry> {
+  const entries = new Map<number, StripEntry>()
   let index = from
   for (const [term, count] of runs) {
     const begin = Math.max(index, window.first)
@@ -88,19 +92,22 @@ function entriesIn({ from, runs }: LogStrip, window: Window): ReadonlyMap<number
   return entries
 }
 
-/** Which partitions a node is the first home of, around the ring. A cell that stands for several is as high as the share it has of them. */
-export function shareRow(node: NodeScene, ring: RingPicture, cells: number, style: Style): Row {
-  const own = ring.nodes.indexOf(node.id)
+/**
+ * Marks the ring partitions of which the node is the first replica. If a cell covers several partitions, its height shows the node's share
+ * of them.
+ */
+export function ringShareRow(node: NodeScene, ring: RingLayout, cells: number, style: Style): StyledRow {
+  const nodeIndex = ring.nodes.indexOf(node.id)
   const count = ring.owners.length
-  if (own < 0 || count === 0) return []
+  if (nodeIndex < 0 || count === 0) return []
   const width = Math.min(cells, count)
   const tone = nodeHue(node.id)
   return joinCells(
     Array.from({ length: width }, (_, cell) => {
       const from = Math.floor((cell * count) / width)
       const to = Math.max(from + 1, Math.floor(((cell + 1) * count) / width))
-      const mine = ring.owners.slice(from, to).filter((owner) => owner === own).length
-      return mine > 0 ? { sign: level(mine / (to - from), style), tone } : { sign: sign('dot', style), tone: 'dim' }
+      const owned = ring.owners.slice(from, to).filter((owner) => owner === nodeIndex).length
+      return owned > 0 ? { sign: levelGlyph(owned / (to - from), style), tone } : { sign: glyphFor('dot', style), tone: 'dim' }
     }),
   )
 }

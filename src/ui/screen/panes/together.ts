@@ -1,190 +1,210 @@
-/** The cluster as a picture: a frame around the servers that reach each other, and a gap where the network is cut. */
-import { some } from '../../../machine/ids.ts'
+/** The network topology diagram: a box around each set of connected nodes, and a gap at each network partition. */
+import { abbreviateIds } from '../../../machine/ids.ts'
 import type { NodeScene } from '../../../stream/scene.ts'
-import { type Side, type Sides, sidesOf } from '../../../stream/sides.ts'
-import { fitRow, type Row, rowWidth, type Span, type Style, span, type Tone } from '../../style.ts'
-import { nodeSign, sign } from '../signs.ts'
+import { type NetworkSide, type NetworkSides, networkSidesOf } from '../../../stream/sides.ts'
+import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../../style.ts'
+import { glyphFor, nodeGlyph } from '../signs.ts'
 import type { Area } from '../types.ts'
-import { memberCells, memberRows } from './side-members.ts'
-import { NO_ANSWER, type SideWords, sideWords, type Together } from './side-words.ts'
+import { sideMemberRows, sideMemberWidth } from './side-members.ts'
+import { NO_ANSWER, type SideLabels, sideLabels, type TopologyScene } from './side-words.ts'
 
-/** Between two frames. Cells. */
+/** Cells between two boxes. */
 const GAP = 3
-/** What a frame takes of a row. */
-const EDGES = 4
-/** `no answer` within it. */
-const LEAST = 9 + EDGES
-/** Rows between the servers and what is answered. */
-const MOST_MORE = 3
+/** Width of a box's borders and padding. */
+const BORDER_CELLS = 4
+/** Wide enough for the text `no answer`. */
+const MIN_BOX_CELLS = 9 + BORDER_CELLS
+/** Maximum number of label rows between a box's node list and its read result. */
+const MAX_LABEL_ROWS = 3
 
-/** At most `area.rows` rows; two are enough for a few sides. */
-export function togetherRows(scene: Together, area: Area, style: Style): readonly Row[] {
-  const { sides, between } = sidesOf(
+/** Returns at most `area.rows` rows. Two rows are enough for a few sides. */
+export function topologyRows(scene: TopologyScene, area: Area, style: Style): readonly StyledRow[] {
+  const { sides, between } = networkSidesOf(
     scene.nodes.map(({ id }) => id),
     scene.bent,
   )
   if (sides.length === 0 || area.rows <= 0) return []
-  const ends = area.rows > 2 ? betweenRows(between, sides, scene.nodes, style) : []
-  const rows = area.rows - ends.length
-  const drawn = sides.map((side) => ({ side, words: sideWords(side, scene, style) }))
-  return [...(framed(drawn, scene.nodes, { columns: area.columns, rows }, style) ?? listed(drawn, scene.nodes, rows, style)), ...ends].map(
-    (row) => fitRow(row, area.columns),
-  )
+  const bridges = area.rows > 2 ? bridgeRows(between, sides, scene.nodes, style) : []
+  const rows = area.rows - bridges.length
+  const labelled = sides.map((side) => ({ side, words: sideLabels(side, scene, style) }))
+  return [
+    ...(boxedRows(labelled, scene.nodes, { columns: area.columns, rows }, style) ?? listRows(labelled, scene.nodes, rows, style)),
+    ...bridges,
+  ].map((row) => fitRow(row, area.columns))
 }
 
-/** What a frame means, in a few words. */
-export function togetherHint({ nodes, bent }: Together, { ascii }: Style): string {
-  const { sides } = sidesOf(
+/** Returns a one-line legend for the diagram. */
+export function topologyHint({ nodes, bent }: TopologyScene, { ascii }: Style): string {
+  const { sides } = networkSidesOf(
     nodes.map(({ id }) => id),
     bent,
   )
-  const isPartly = sides.some(({ shape }) => shape === 'chain' || shape === 'circle')
-  return isPartly ? `${ascii ? '-' : '─'} joins those that reach each other` : 'in one frame: they reach each other'
+  const isPartlyConnected = sides.some(({ shape }) => shape === 'chain' || shape === 'circle')
+  return isPartlyConnected ? `${ascii ? '-' : '─'} joins those that reach each other` : 'in one frame: they reach each other'
 }
 
-interface Drawn {
-  readonly side: Side
-  readonly words: SideWords
+interface LabelledSide {
+  readonly side: NetworkSide
+  readonly words: SideLabels
 }
 
-/** How an answer stands in a frame: beside what was asked, below it, or alone. */
-type Foot = 'row' | 'rows' | 'reply'
-const FEET: readonly Foot[] = ['row', 'rows', 'reply']
+/** Placement of a read's result in a box: beside the request, below it, or without it. */
+type FooterStyle = 'row' | 'rows' | 'reply'
+const FOOTER_STYLES: readonly FooterStyle[] = ['row', 'rows', 'reply']
 
-/** As many frames beside each other as there is room for; null where there is none for all of them. */
-function framed(drawn: readonly Drawn[], nodes: readonly NodeScene[], { columns, rows }: Area, style: Style): readonly Row[] | null {
-  const widest = Math.min(drawn.length, Math.floor((columns + GAP) / (LEAST + GAP)))
-  for (let beside = widest; beside >= 1; beside--) {
-    const starts = Array.from({ length: Math.ceil(drawn.length / beside) }, (_, line) => line * beside)
+/** Lays out as many boxes per row as fit. Returns null if some box cannot be shown. */
+function boxedRows(
+  labelled: readonly LabelledSide[],
+  nodes: readonly NodeScene[],
+  { columns, rows }: Area,
+  style: Style,
+): readonly StyledRow[] | null {
+  const widest = Math.min(labelled.length, Math.floor((columns + GAP) / (MIN_BOX_CELLS + GAP)))
+  for (let perRow = widest; perRow >= 1; perRow--) {
+    const starts = Array.from({ length: Math.ceil(labelled.length / perRow) }, (_, line) => line * perRow)
     const height = Math.floor(rows / starts.length)
     if (height < 2) return null
-    for (const foot of FEET) {
-      const wanted = drawn.map((one) => cellsOf(one, nodes, foot, style))
-      const widths = starts.flatMap((from) => shared(wanted.slice(from, from + beside), columns - GAP * (beside - 1), beside))
-      const boxes = drawn.flatMap((one, at) => boxOf(one, nodes, { columns: widths[at] ?? 0, rows: height }, foot, style) ?? [])
-      if (boxes.length === drawn.length) return starts.flatMap((from) => joined(boxes.slice(from, from + beside), drawn.slice(from), style))
+    for (const foot of FOOTER_STYLES) {
+      const wanted = labelled.map((item) => naturalWidth(item, nodes, foot, style))
+      const widths = starts.flatMap((from) => distributeWidths(wanted.slice(from, from + perRow), columns - GAP * (perRow - 1), perRow))
+      const boxes = labelled.flatMap((item, at) => boxOf(item, nodes, { columns: widths[at] ?? 0, rows: height }, foot, style) ?? [])
+      if (boxes.length === labelled.length)
+        return starts.flatMap((from) => joinBoxes(boxes.slice(from, from + perRow), labelled.slice(from), style))
     }
   }
   return null
 }
 
-/** What a frame needs to have all names in one row. */
-function cellsOf({ side, words }: Drawn, nodes: readonly NodeScene[], foot: Foot, style: Style): number {
-  return EDGES + Math.max(memberCells(side, nodes, style), ...footOf(words, foot).map(rowWidth))
+/** Returns the box width needed to list all members in one row. */
+function naturalWidth({ side, words: labels }: LabelledSide, nodes: readonly NodeScene[], foot: FooterStyle, style: Style): number {
+  return BORDER_CELLS + Math.max(sideMemberWidth(side, nodes, style), ...footerRows(labels, foot).map(rowWidth))
 }
 
-/** Frames are equally wide, unless one needs more and the others can spare it. */
-function shared(wanted: readonly number[], cells: number, beside: number): readonly number[] {
-  const equal = Math.floor(cells / beside)
-  const spare = cells - wanted.reduce((sum, one) => sum + one, 0)
-  if (wanted.length < beside || spare < 0 || wanted.every((one) => one <= equal)) return wanted.map(() => equal)
-  return wanted.map((one) => one + Math.floor(spare / beside))
+/** Gives all boxes the same width, unless one needs more and the others can spare it. */
+function distributeWidths(wanted: readonly number[], cells: number, perRow: number): readonly number[] {
+  const equal = Math.floor(cells / perRow)
+  const spare = cells - wanted.reduce((sum, item) => sum + item, 0)
+  if (wanted.length < perRow || spare < 0 || wanted.every((item) => item <= equal)) return wanted.map(() => equal)
+  return wanted.map((item) => item + Math.floor(spare / perRow))
 }
 
-interface Box {
+interface SideBox {
   readonly cells: number
-  readonly head: readonly Row[]
-  readonly foot: readonly Row[]
+  readonly head: readonly StyledRow[]
+  readonly foot: readonly StyledRow[]
   readonly tone: Tone
 }
 
-/** Null where its servers or what is answered there would be cut. */
-function boxOf({ side, words }: Drawn, nodes: readonly NodeScene[], area: Area, wanted: Foot, style: Style): Box | null {
-  const cells = area.columns - EDGES
-  const foot = footOf(words, wanted)
+/** Returns null if the node list or the read result would be truncated. */
+function boxOf(
+  { side, words: labels }: LabelledSide,
+  nodes: readonly NodeScene[],
+  area: Area,
+  wanted: FooterStyle,
+  style: Style,
+): SideBox | null {
+  const cells = area.columns - BORDER_CELLS
+  const foot = footerRows(labels, wanted)
   const room = area.rows - foot.length
-  const members = memberRows(side, nodes, cells, Math.max(1, room - Math.min(1, words.more.length)), style)
+  const members = sideMemberRows(side, nodes, cells, Math.max(1, room - Math.min(1, labels.more.length)), style)
   if (room < 1 || members === null || foot.some((row) => rowWidth(row) > cells)) return null
-  const more = words.more.flatMap((said) => {
-    const row = said.find((one) => rowWidth(one) <= cells)
+  const more = labels.more.flatMap((variants) => {
+    const row = variants.find((item) => rowWidth(item) <= cells)
     return row === undefined ? [] : [row]
   })
-  const inside = more.slice(0, Math.max(0, Math.min(MOST_MORE, room - members.length)))
-  const placed = withPlaces(foot, words, cells)
-  const whole = inside.length === 0 ? withExcept(placed, words, cells) : placed
-  return { cells: area.columns, head: [...members, ...inside], foot: whole, tone: toneOf(words) }
+  const inside = more.slice(0, Math.max(0, Math.min(MAX_LABEL_ROWS, room - members.length)))
+  const placed = appendHolders(foot, labels, cells)
+  const whole = inside.length === 0 ? appendSilentNodes(placed, labels, cells) : placed
+  return { cells: area.columns, head: [...members, ...inside], foot: whole, tone: toneOf(labels) }
 }
 
-/** Of a side that answers, but not for the key that was used last, in between. */
-function toneOf({ answers, answer }: SideWords): Tone {
+/** The border colour. A side that responds, but not for the most recent key, gets the warning tone. */
+function toneOf({ answers, answer }: SideLabels): Tone {
   if (answers === null) return 'dim'
   if (!answers) return 'bad'
   return answer?.reply === NO_ANSWER ? 'warn' : 'good'
 }
 
-/** Who holds what is answered, where that fits. */
-function withPlaces(foot: readonly Row[], { answer }: SideWords, cells: number): readonly Row[] {
+/** Adds the nodes that hold each value to the read result, if they fit. */
+function appendHolders(foot: readonly StyledRow[], { answer }: SideLabels, cells: number): readonly StyledRow[] {
   const last = foot.at(-1)
-  if (last === undefined || answer === null || answer.placed === null) return foot
-  const longer: Row = [...last.slice(0, -answer.reply.length), ...answer.placed]
+  if (last === undefined || answer === null || answer.withHolders === null) return foot
+  const longer: StyledRow = [...last.slice(0, -answer.reply.length), ...answer.withHolders]
   return rowWidth(longer) <= cells ? [...foot.slice(0, -1), longer] : foot
 }
 
-/** Where there is no row for it, those who do not answer stand behind what the others answer. */
-function withExcept(foot: readonly Row[], { answer }: SideWords, cells: number): readonly Row[] {
+/** Appends the unresponsive nodes to the read result, for boxes with no room for a separate row. */
+function appendSilentNodes(foot: readonly StyledRow[], { answer }: SideLabels, cells: number): readonly StyledRow[] {
   if (answer === null || answer.except.length === 0) return foot
-  const longer: Row = [...(foot.at(-1) ?? []), span(`, not through ${some(answer.except)}`, 'warn')]
+  const longer: StyledRow = [...(foot.at(-1) ?? []), span(`, not through ${abbreviateIds(answer.except)}`, 'warn')]
   return rowWidth(longer) <= cells ? [...foot.slice(0, -1), longer] : foot
 }
 
-function footOf({ answer }: SideWords, wanted: Foot): readonly Row[] {
+function footerRows({ answer }: SideLabels, wanted: FooterStyle): readonly StyledRow[] {
   if (answer === null) return [[]]
-  const { asked, reply } = answer
+  const { request: asked, reply } = answer
   return wanted === 'row' ? [[...asked, span(' '), ...reply]] : wanted === 'rows' ? [asked, reply] : [reply]
 }
 
-/** Frames of one height, with a sign in the gaps. */
-function joined(boxes: readonly Box[], drawn: readonly Drawn[], style: Style): readonly Row[] {
+/** Joins boxes side by side at equal height, with a cross or a one-way arrow in each gap. */
+function joinBoxes(boxes: readonly SideBox[], labelled: readonly LabelledSide[], style: Style): readonly StyledRow[] {
   const height = Math.max(...boxes.map(({ head, foot }) => head.length + foot.length))
   return Array.from({ length: height }, (_, at) =>
-    boxes.flatMap(({ cells, head, foot, tone }, place): Row => {
+    boxes.flatMap(({ cells, head, foot, tone }, place): StyledRow => {
       const row = head[at] ?? foot[at - height + foot.length] ?? []
       const edge = at === 0 ? 'top' : at === height - 1 ? 'bottom' : 'middle'
-      const gap = place === 0 ? [] : [gapOf(drawn[place - 1], drawn[place], at === Math.floor((height - 1) / 2), style)]
-      return [...gap, ...edged(row, cells, edge, tone, style)]
+      const gap = place === 0 ? [] : [gapOf(labelled[place - 1], labelled[place], at === Math.floor((height - 1) / 2), style)]
+      return [...gap, ...withBorder(row, cells, edge, tone, style)]
     }),
   )
 }
 
-const EDGE = { top: ['╭', '─', '╮'], middle: ['│', ' ', '│'], bottom: ['╰', '─', '╯'] } as const
-const ASCII_EDGE = { top: ['+', '-', '+'], middle: ['|', ' ', '|'], bottom: ['+', '-', '+'] } as const
+const BORDER = { top: ['╭', '─', '╮'], middle: ['│', ' ', '│'], bottom: ['╰', '─', '╯'] } as const
+const ASCII_BORDER = { top: ['+', '-', '+'], middle: ['|', ' ', '|'], bottom: ['+', '-', '+'] } as const
 
-function edged(row: Row, cells: number, edge: keyof typeof EDGE, tone: Tone, { ascii }: Style): Row {
-  const [left, line, right] = (ascii ? ASCII_EDGE : EDGE)[edge]
-  const free = cells - EDGES - rowWidth(row)
+function withBorder(row: StyledRow, cells: number, edge: keyof typeof BORDER, tone: Tone, { ascii }: Style): StyledRow {
+  const [left, line, right] = (ascii ? ASCII_BORDER : BORDER)[edge]
+  const free = cells - BORDER_CELLS - rowWidth(row)
   if (row.length === 0) return [span(`${left}${line.repeat(cells - 2)}${right}`, tone)]
   return [span(`${left} `, tone), ...row, span(` ${line.repeat(Math.max(0, free))}${right}`, tone)]
 }
 
-function gapOf(before: Drawn | undefined, after: Drawn | undefined, shown: boolean, style: Style): Span {
+function gapOf(before: LabelledSide | undefined, after: LabelledSide | undefined, shown: boolean, style: Style): Span {
   if (!shown) return span(' '.repeat(GAP))
-  const hears = (one: Drawn | undefined, other: Drawn | undefined): boolean =>
-    one?.side.hears.some((id) => other?.side.groups.flat().includes(id) === true) === true
+  const hears = (item: LabelledSide | undefined, other: LabelledSide | undefined): boolean =>
+    item?.side.oneWaySenders.some((id) => other?.side.groups.flat().includes(id) === true) === true
   if (hears(after, before)) return span(style.ascii ? ' > ' : ' → ', 'warn')
   if (hears(before, after)) return span(style.ascii ? ' < ' : ' ← ', 'warn')
   return span(` ${style.ascii ? 'x' : '✗'} `, 'bad')
 }
 
-/** Many small sides: a row for each, and how many there are no rows for. */
-function listed(drawn: readonly Drawn[], nodes: readonly NodeScene[], rows: number, style: Style): readonly Row[] {
-  const most = drawn.length <= rows ? rows : rows - 1
-  const lines = drawn.slice(0, most).map(({ side, words }): Row => {
-    const members = memberRows(side, nodes, 40, 1, style)?.[0] ?? []
-    return [span(' '), ...members, span('   '), ...footOf(words, 'row').flat()]
+/** The fallback for many small sides: one row per side, and a count of those that do not fit. */
+function listRows(labelled: readonly LabelledSide[], nodes: readonly NodeScene[], rows: number, style: Style): readonly StyledRow[] {
+  const shownCount = labelled.length <= rows ? rows : rows - 1
+  const lines = labelled.slice(0, shownCount).map(({ side, words: labels }): StyledRow => {
+    const members = sideMemberRows(side, nodes, 40, 1, style)?.[0] ?? []
+    return [span(' '), ...members, span('   '), ...footerRows(labels, 'row').flat()]
   })
-  const left = drawn.slice(most)
-  const silent = left.filter(({ words }) => words.answers === false).length
+  const left = labelled.slice(shownCount)
+  const silent = left.filter(({ words: labels }) => labels.answers === false).length
   return left.length === 0
     ? lines
     : [...lines, [span(` and ${left.length} more sides`, 'warn'), span(silent === 0 ? '' : `, ${silent} without an answer`, 'dim')]]
 }
 
-function betweenRows(between: Sides['between'], sides: readonly Side[], nodes: readonly NodeScene[], style: Style): readonly Row[] {
+function bridgeRows(
+  between: NetworkSides['between'],
+  sides: readonly NetworkSide[],
+  nodes: readonly NodeScene[],
+  style: Style,
+): readonly StyledRow[] {
   const [first] = between
   if (first === undefined) return []
   const node = nodes.find(({ id }) => id === first.id)
-  const { sign: name, tone } = node === undefined ? ({ sign: 'plain', tone: 'plain' } as const) : nodeSign(node)
-  const alike = between.filter((one) => one.sides.join() === first.sides.join()).map(({ id }) => id)
+  const { sign: name, tone } = node === undefined ? ({ sign: 'plain', tone: 'plain' } as const) : nodeGlyph(node)
+  const alike = between.filter((item) => item.sides.join() === first.sides.join()).map(({ id }) => id)
   const reached = first.sides.length === sides.length ? (sides.length === 2 ? 'both sides' : 'every side') : `${first.sides.length} sides`
-  return [[span(` ${sign(name, style)} `, tone), span(alike.join(' ')), span(` reach${alike.length === 1 ? 'es' : ''} ${reached}`, 'dim')]]
+  return [
+    [span(` ${glyphFor(name, style)} `, tone), span(alike.join(' ')), span(` reach${alike.length === 1 ? 'es' : ''} ${reached}`, 'dim')],
+  ]
 }

@@ -1,14 +1,14 @@
-/** The rules that hold at every moment, and whether they do; what was broken once stays, with its evidence. */
+/** The invariants view: the status of each continuously checked invariant. A violation stays listed with its evidence. */
 import { printable, wrapLine } from '../../../lab/execute/text-width.ts'
 import type { InvariantRow } from '../../../modes/face.ts'
-import { type Row, type Style, span } from '../../style.ts'
-import { column } from '../draw/cells.ts'
-import { ruleSign } from '../signs.ts'
-import { filterOf, filterWords } from './filter.ts'
-import { type Request, type Sheet, sheetView, title } from './sheet.ts'
+import { type Style, type StyledRow, span } from '../../style.ts'
+import { fitColumn } from '../draw/cells.ts'
+import { invariantGlyph } from '../signs.ts'
+import { filterLabel, parseRowFilter } from './filter.ts'
+import { type Sheet, type SheetRequest, sheetTitle, sheetView } from './sheet.ts'
 
-const LEAST_NAME_CELLS = 16
-const MOST_NAME_CELLS = 34
+const MIN_NAME_CELLS = 16
+const MAX_NAME_CELLS = 34
 
 export const invariantsView = sheetView({
   digit: '6',
@@ -18,21 +18,21 @@ export const invariantsView = sheetView({
   sheet,
 })
 
-function sheet({ scene, state, area, style }: Request): Sheet {
-  const wanted = filterOf(state.filter)
-  const rows = scene.invariants.filter(({ name, why }) => wanted?.([], `${name} ${why}`) !== false)
-  const longest = rows.reduce((most, { name }) => Math.max(most, name.length), LEAST_NAME_CELLS)
-  const nameCells = Math.min(MOST_NAME_CELLS, longest, Math.max(8, Math.floor(area.columns * 0.55)))
+function sheet({ scene, state, area, style }: SheetRequest): Sheet {
+  const matches = parseRowFilter(state.filter)
+  const rows = scene.invariants.filter(({ name, why }) => matches?.([], `${name} ${why}`) !== false)
+  const longest = rows.reduce((max, { name }) => Math.max(max, name.length), MIN_NAME_CELLS)
+  const nameCells = Math.min(MAX_NAME_CELLS, longest, Math.max(8, Math.floor(area.columns * 0.55)))
   const body = rows.flatMap((row) => invariantRows(row, nameCells, area.columns, style))
   const empty = scene.invariants.length === 0 ? 'nothing is watched yet' : 'nothing fits the filter'
   return {
-    head: [title('invariants', [tally(rows), filterWords(state.filter)], style)],
+    head: [sheetTitle('invariants', [summarise(rows), filterLabel(state.filter)], style)],
     body: body.length > 0 ? body : [[span(empty, 'dim')]],
     foot: [],
   }
 }
 
-function tally(rows: readonly InvariantRow[]): string {
+function summarise(rows: readonly InvariantRow[]): string {
   const count = (holds: boolean | null): number => rows.filter((row) => row.holds === holds).length
   const parts = [
     `${count(true)} hold`,
@@ -42,14 +42,14 @@ function tally(rows: readonly InvariantRow[]): string {
   return rows.length === 0 ? '' : parts.filter((part) => part !== '').join(', ')
 }
 
-/** Beside the name while it holds; evidence of a breach stands below it in full width. */
-function invariantRows({ name, holds, why }: InvariantRow, nameCells: number, columns: number, style: Style): readonly Row[] {
-  const words = printable(why).replaceAll('\n', ' ')
-  const named = [ruleSign(holds, style), span(' '), span(column(name, nameCells), holds === false ? 'bad' : 'plain'), span('  ')]
+/** Shows the detail beside the name, or at full width below it if the invariant is violated. */
+function invariantRows({ name, holds, why }: InvariantRow, nameCells: number, columns: number, style: Style): readonly StyledRow[] {
+  const detail = printable(why).replaceAll('\n', ' ')
+  const named = [invariantGlyph(holds, style), span(' '), span(fitColumn(name, nameCells), holds === false ? 'bad' : 'plain'), span('  ')]
   if (holds === false) {
-    const lines = words === '' ? [] : wrapLine(words, Math.max(8, columns - 4))
-    return [[...named, span('broken', 'bad')], ...lines.map((line): Row => [span('    '), span(line, 'bad')])]
+    const lines = detail === '' ? [] : wrapLine(detail, Math.max(8, columns - 4))
+    return [[...named, span('broken', 'bad')], ...lines.map((line): StyledRow => [span('    '), span(line, 'bad')])]
   }
-  const lines = wrapLine(words, Math.max(8, columns - nameCells - 4))
-  return lines.map((line, i): Row => (i === 0 ? [...named, span(line, 'dim')] : [span(' '.repeat(nameCells + 4)), span(line, 'dim')]))
+  const lines = wrapLine(detail, Math.max(8, columns - nameCells - 4))
+  return lines.map((line, i): StyledRow => (i === 0 ? [...named, span(line, 'dim')] : [span(' '.repeat(nameCells + 4)), span(line, 'dim')]))
 }

@@ -1,54 +1,53 @@
-/** A row of a sequence diagram: a lane an endpoint, arrows between them. */
+/** Draws one row of a sequence diagram: a lane per endpoint, and an arrow between lanes. */
 import type { EndpointId } from '../../../machine/contract.ts'
 import { isClient } from '../../../machine/ids.ts'
-import type { Row, Style, Tone } from '../../style.ts'
-import { BLANK, type Cell, joinCells } from '../draw/cells.ts'
+import type { Style, StyledRow, Tone } from '../../style.ts'
+import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cells.ts'
 
 export interface Lanes {
   readonly names: readonly string[]
-  /** Cells a lane. */
+  /** Width of each lane, in cells. */
   readonly width: number
   laneOf(id: EndpointId): number
 }
 
-/** Below this a name does not fit above its lane. */
-const NARROWEST = 4
-const WIDEST = 22
-/** More clients than this share a lane. */
-const OWN_LANES = 3
+/** A narrower lane has no room for the endpoint's name. */
+const MIN_LANE_CELLS = 4
+const MAX_LANE_CELLS = 22
+/** With more clients than this, all clients share one lane. */
+const MAX_CLIENT_LANES = 3
 const ALL_CLIENTS = 'clients'
 
-/** Nodes in row order, then the clients that said something. Null where there is no room for all. */
+/** Assigns lanes to nodes, then to helpers and clients. Returns null if they do not all fit. */
 export function lanesFor(nodes: readonly EndpointId[], others: readonly EndpointId[], cells: number): Lanes | null {
   const clients = others.filter(isClient)
   const rest = others.filter((id) => !isClient(id))
-  const shared = clients.length > OWN_LANES
+  const shared = clients.length > MAX_CLIENT_LANES
   const names = [...nodes, ...rest, ...(shared ? [ALL_CLIENTS] : clients)]
-  const width = Math.min(WIDEST, Math.floor(cells / Math.max(1, names.length)))
-  if (width < NARROWEST || (shared && width < ALL_CLIENTS.length)) return null
-  const places = new Map(names.map((name, i) => [name, i]))
-  return { names, width, laneOf: (id) => places.get(id) ?? (shared && isClient(id) ? names.length - 1 : -1) }
+  const width = Math.min(MAX_LANE_CELLS, Math.floor(cells / Math.max(1, names.length)))
+  if (width < MIN_LANE_CELLS || (shared && width < ALL_CLIENTS.length)) return null
+  const indexes = new Map(names.map((name, i) => [name, i]))
+  return { names, width, laneOf: (id) => indexes.get(id) ?? (shared && isClient(id) ? names.length - 1 : -1) }
 }
 
-export interface Arrow {
+export interface LaneArrow {
   readonly from: readonly EndpointId[]
   readonly to: readonly EndpointId[]
   readonly passed: boolean
   readonly tone: Tone
-  /** Written into the arrow where it has the room. */
+  /** Text drawn on the arrow, if it fits. */
   readonly label: string
 }
 
-const SIGNS = {
+const GLYPHS = {
   unicode: { lane: '│', line: '─', lost: '╌', from: '●', right: '▶', left: '◀', drop: '✗', both: '◆' },
   ascii: { lane: '|', line: '-', lost: '.', from: 'o', right: '>', left: '<', drop: 'x', both: '#' },
 } as const
 
-/** The lanes with the arrow over them. */
-export function laneRow(lanes: Lanes, arrow: Arrow | null, style: Style): Row {
-  const signs = style.ascii ? SIGNS.ascii : SIGNS.unicode
-  const cells: Cell[] = Array.from({ length: lanes.names.length * lanes.width }, () => BLANK)
-  for (let lane = 0; lane < lanes.names.length; lane++) cells[centre(lanes, lane)] = { sign: signs.lane, tone: 'dim' }
+export function laneRow(lanes: Lanes, arrow: LaneArrow | null, style: Style): StyledRow {
+  const glyphs = style.ascii ? GLYPHS.ascii : GLYPHS.unicode
+  const cells: ScreenCell[] = Array.from({ length: lanes.names.length * lanes.width }, () => BLANK_CELL)
+  for (let lane = 0; lane < lanes.names.length; lane++) cells[centre(lanes, lane)] = { sign: glyphs.lane, tone: 'dim' }
   if (arrow !== null) drawArrow(cells, lanes, arrow, style)
   return joinCells(cells)
 }
@@ -57,30 +56,30 @@ function centre({ width }: Lanes, lane: number): number {
   return lane * width + Math.floor((width - 1) / 2)
 }
 
-function drawArrow(cells: Cell[], lanes: Lanes, { from, to, passed, tone, label }: Arrow, style: Style): void {
-  const signs = style.ascii ? SIGNS.ascii : SIGNS.unicode
-  const place = (ids: readonly EndpointId[]): number[] => ids.map((id) => centre(lanes, lanes.laneOf(id))).filter((at) => at >= 0)
-  const [tails, heads] = [place(from), place(to)]
+function drawArrow(cells: ScreenCell[], lanes: Lanes, { from, to, passed, tone, label }: LaneArrow, style: Style): void {
+  const glyphs = style.ascii ? GLYPHS.ascii : GLYPHS.unicode
+  const positionsOf = (ids: readonly EndpointId[]): number[] => ids.map((id) => centre(lanes, lanes.laneOf(id))).filter((at) => at >= 0)
+  const [tails, heads] = [positionsOf(from), positionsOf(to)]
   const all = [...tails, ...heads]
   if (all.length === 0) return
   const [first, last] = [Math.min(...all), Math.max(...all)]
-  const line: Cell = { sign: passed ? signs.line : signs.lost, tone }
+  const line: ScreenCell = { sign: passed ? glyphs.line : glyphs.lost, tone }
   for (let at = first; at <= last; at++) cells[at] = line
-  // The tails' middle tells on which side a head is entered.
+  // The mean position of the senders determines the direction of each arrowhead.
   const middle = tails.reduce((sum, at) => sum + at, 0) / Math.max(1, tails.length)
-  for (const at of tails) cells[at] = { sign: signs.from, tone }
+  for (const at of tails) cells[at] = { sign: glyphs.from, tone }
   for (const at of heads) {
-    const pointed = at > middle ? signs.right : at < middle ? signs.left : signs.both
+    const pointed = at > middle ? glyphs.right : at < middle ? glyphs.left : glyphs.both
     const meets = tails.length > 1 && tails.some((tail) => tail < at) && tails.some((tail) => tail > at)
-    cells[at] = { sign: passed ? (meets ? signs.both : pointed) : signs.drop, tone: passed ? tone : 'bad' }
+    cells[at] = { sign: passed ? (meets ? glyphs.both : pointed) : glyphs.drop, tone: passed ? tone : 'bad' }
   }
   writeLabel(cells, label, first, last, [...tails, ...heads])
 }
 
-/** Into the widest stretch of line that no sign interrupts. */
-function writeLabel(cells: Cell[], label: string, first: number, last: number, signs: readonly number[]): void {
+/** Centres the label in the longest uninterrupted segment of the arrow. */
+function writeLabel(cells: ScreenCell[], label: string, first: number, last: number, markers: readonly number[]): void {
   if (label === '') return
-  const stops = [...new Set([first, ...signs, last])].sort((a, b) => a - b)
+  const stops = [...new Set([first, ...markers, last])].sort((a, b) => a - b)
   let best = { from: 0, room: 0 }
   for (const [i, stop] of stops.entries()) {
     const next = stops[i + 1]

@@ -1,63 +1,63 @@
-/** The replicated logs side by side, aligned by index, so that it shows where they part: a row a node, a column an entry. */
+/** Shows the replicated logs aligned by index, one row per node, and marks where they diverge. */
 import type { LogStrip } from '../../../modes/face.ts'
 import type { NodeScene } from '../../../stream/scene.ts'
-import { type Row, type Span, type Style, span, type Tone } from '../../style.ts'
-import { BLANK, type Cell, column, joinCells } from '../draw/cells.ts'
-import { hue, sign } from '../signs.ts'
-import { type Request, type Sheet, title } from './sheet.ts'
+import { type Span, type Style, type StyledRow, span, type Tone } from '../../style.ts'
+import { BLANK_CELL, fitColumn, joinCells, type ScreenCell } from '../draw/cells.ts'
+import { glyphFor, hue } from '../signs.ts'
+import { type Sheet, type SheetRequest, sheetTitle } from './sheet.ts'
 
-const SIGNS = {
+const GLYPHS = {
   unicode: { missing: '·', differs: '≠', tick: '┬', sure: '✓' },
   ascii: { missing: '.', differs: '!', tick: '+', sure: '+' },
 } as const
 
-/** Facts that stand in words behind the log, where there is room. */
+/** Minimum screen width for the fact columns after the log. */
 const FACT_COLUMNS = 100
 const FACTS = ['last', 'commit', 'applied', 'lag']
 
-export function logSheet({ scene, state, area, style }: Request): Sheet {
+export function logSheet({ scene, state, area, style }: SheetRequest): Sheet {
   const nodes = scene.nodes.filter(({ strip }) => strip !== null)
-  const name = scene.nodes.reduce((most, { id }) => Math.max(most, id.length), 4) + 1
-  const role = area.columns >= 60 ? scene.nodes.reduce((most, node) => Math.max(most, standing(node).length), 6) + 1 : 0
+  const name = scene.nodes.reduce((max, { id }) => Math.max(max, id.length), 4) + 1
+  const role = area.columns >= 60 ? scene.nodes.reduce((max, node) => Math.max(max, roleOrState(node).length), 6) + 1 : 0
   const facts = area.columns >= FACT_COLUMNS ? FACTS.map((fact) => factCells(scene.nodes, fact)) : []
   const right = facts.reduce((sum, cells) => sum + cells + 2, 0)
-  const parting = partings(nodes)
-  const frame = frameOf(nodes, Math.max(4, area.columns - name - role - right))
+  const divergent = divergentIndexes(nodes)
+  const range = visibleRange(nodes, Math.max(4, area.columns - name - role - right))
   const margin = ' '.repeat(name + role)
-  const factHeads = facts.map((cells, i) => span(`  ${column(FACTS[i] ?? '', cells, 'right')}`, 'dim'))
-  const ruler: Row = [span(margin), ...rulerSpans(frame, style), ...factHeads]
-  const body = scene.nodes.map((node): Row => {
+  const factHeads = facts.map((cells, i) => span(`  ${fitColumn(FACTS[i] ?? '', cells, 'right')}`, 'dim'))
+  const ruler: StyledRow = [span(margin), ...rulerSpans(range, style), ...factHeads]
+  const body = scene.nodes.map((node): StyledRow => {
     const tone: Tone = node.id === state.node ? 'reverse' : node.weight === 'lead' ? 'bold' : node.state === 'dead' ? 'bad' : 'plain'
-    const who = [span(column(node.id, name - 1), tone), span(' ')]
-    const stands = role === 0 ? [] : [span(column(standing(node), role), node.state === 'live' ? 'dim' : 'warn')]
+    const nameCell = [span(fitColumn(node.id, name - 1), tone), span(' ')]
+    const roleCell = role === 0 ? [] : [span(fitColumn(roleOrState(node), role), node.state === 'live' ? 'dim' : 'warn')]
     const values = facts.map((cells, i) => factSpan(node, FACTS[i] ?? '', cells))
-    return [...who, ...stands, ...joinCells(logCells(node, frame, parting, style)), ...values]
+    return [...nameCell, ...roleCell, ...joinCells(logCells(node, range, divergent, style)), ...values]
   })
-  const marks: Row = [span(margin), ...joinCells(partingCells(parting, frame, style))]
+  const marks: StyledRow = [span(margin), ...joinCells(divergenceCells(divergent, range, style))]
   const words = [
     'entries by index',
     `the number is the ${scene.led.term}`,
-    `${sign('solid', style)} committed ${sign('hollow', style)} not yet`,
+    `${glyphFor('solid', style)} committed ${glyphFor('hollow', style)} not yet`,
   ]
   return {
-    head: [title('log', words, style), ruler],
+    head: [sheetTitle('log', words, style), ruler],
     body,
-    foot: [...(parting.size > 0 ? [marks] : []), ...partingWords(nodes, parting, scene.led.term, style)],
+    foot: [...(divergent.size > 0 ? [marks] : []), ...divergenceSummary(nodes, divergent, scene.led.term, style)],
   }
 }
 
-function standing({ state, role }: NodeScene): string {
+function roleOrState({ state, role }: NodeScene): string {
   return state === 'live' ? (role ?? '') : state
 }
 
-/** The stretch of indexes that is in sight; each entry has `cell` cells, the last of them its sign. */
-interface Frame {
+/** The visible range of log indexes. Each entry is `cell` cells wide, and its glyph is in the last one. */
+interface IndexRange {
   readonly first: number
   readonly last: number
   readonly cell: number
 }
 
-function frameOf(nodes: readonly NodeScene[], cells: number): Frame {
+function visibleRange(nodes: readonly NodeScene[], cells: number): IndexRange {
   let last = 0
   let oldest = Number.POSITIVE_INFINITY
   let term = 1
@@ -65,22 +65,22 @@ function frameOf(nodes: readonly NodeScene[], cells: number): Frame {
     if (strip === null) continue
     last = Math.max(last, strip.last)
     oldest = Math.min(oldest, strip.from)
-    for (const [one] of strip.runs) term = Math.max(term, one)
+    for (const [runTerm] of strip.runs) term = Math.max(term, runTerm)
   }
   const cell = Math.max(2, String(term).length + 1)
   const shown = Math.max(1, Math.floor(cells / cell))
-  // Nodes tell the newest of their logs only: further back there is nothing to see.
+  // Nodes report only the tail of their logs, so do not show earlier indexes.
   const first = Math.max(1, last - shown + 1, Number.isFinite(oldest) ? oldest : 1)
   return { first, last: first + shown - 1, cell }
 }
 
-/** An index every few entries, right above its sign. */
-function rulerSpans({ first, last, cell }: Frame, style: Style): readonly Span[] {
+/** A ruler that labels every few indexes, directly above the entry's glyph. */
+function rulerSpans({ first, last, cell }: IndexRange, style: Style): readonly Span[] {
   const text = Array.from({ length: (last - first + 1) * cell }, () => ' ')
   const step = [5, 10, 20, 50, 100].find((every) => every * cell >= String(last).length + 3) ?? 100
   for (let index = Math.ceil(first / step) * step; index <= last; index += step) {
     const at = (index - first + 1) * cell - 1
-    const word = `${index}${(style.ascii ? SIGNS.ascii : SIGNS.unicode).tick}`
+    const word = `${index}${(style.ascii ? GLYPHS.ascii : GLYPHS.unicode).tick}`
     const start = at - word.length + 1
     if (start < 0) continue
     for (const [i, char] of [...word].entries()) text[start + i] = char
@@ -88,31 +88,36 @@ function rulerSpans({ first, last, cell }: Frame, style: Style): readonly Span[]
   return [span(text.join(''), 'dim')]
 }
 
-function logCells({ strip, overwritten }: NodeScene, { first, last, cell }: Frame, parting: ReadonlySet<number>, style: Style): Cell[] {
-  const signs = style.ascii ? SIGNS.ascii : SIGNS.unicode
-  const cells: Cell[] = Array.from({ length: (last - first + 1) * cell }, () => BLANK)
+function logCells(
+  { strip, overwritten }: NodeScene,
+  { first, last, cell }: IndexRange,
+  divergent: ReadonlySet<number>,
+  style: Style,
+): ScreenCell[] {
+  const glyphs = style.ascii ? GLYPHS.ascii : GLYPHS.unicode
+  const cells: ScreenCell[] = Array.from({ length: (last - first + 1) * cell }, () => BLANK_CELL)
   if (strip === null) return cells
-  let before: number | null = null
+  let previousTerm: number | null = null
   for (let index = first; index <= last; index++) {
     const term = termAt(strip, index)
     const at = (index - first + 1) * cell - 1
-    const gone = overwritten !== null && index >= overwritten.from && index <= overwritten.to
+    const isOverwritten = overwritten !== null && index >= overwritten.from && index <= overwritten.to
     if (term === null) {
-      if (gone || (index > 0 && index < strip.from)) cells[at] = { sign: signs.missing, tone: gone ? 'reverse' : 'dim' }
+      if (isOverwritten || (index > 0 && index < strip.from)) cells[at] = { sign: glyphs.missing, tone: isOverwritten ? 'reverse' : 'dim' }
       continue
     }
-    const tone: Tone = gone ? 'reverse' : hue(term)
-    cells[at] = { sign: sign(index <= strip.commit ? 'solid' : 'hollow', style), tone }
+    const tone: Tone = isOverwritten ? 'reverse' : hue(term)
+    cells[at] = { sign: glyphFor(index <= strip.commit ? 'solid' : 'hollow', style), tone }
     const digits = String(term)
-    // A term is named where it begins, and where logs part: there the hue alone would have to tell it.
-    if (term !== before || parting.has(index))
+    // Print the term where it starts and where logs diverge, so that the difference does not rely on colour.
+    if (term !== previousTerm || divergent.has(index))
       for (const [i, char] of [...digits].entries()) cells[at - digits.length + i] = { sign: char, tone }
-    before = term
+    previousTerm = term
   }
   return cells
 }
 
-/** Null for an index that the log does not have, or that it does not tell. */
+/** Returns null if the index is outside the reported part of the log. */
 function termAt({ from, runs, last }: LogStrip, index: number): number | null {
   if (index < from || index > last) return null
   let at = from
@@ -123,37 +128,42 @@ function termAt({ from, runs, last }: LogStrip, index: number): number | null {
   return null
 }
 
-/** Indexes at which two logs have different terms, from the first on. */
-function partings(nodes: readonly NodeScene[]): ReadonlySet<number> {
-  const parting = new Set<number>()
+/** Returns the indexes at which two logs have different terms. */
+function divergentIndexes(nodes: readonly NodeScene[]): ReadonlySet<number> {
+  const divergent = new Set<number>()
   const terms = new Map<number, number>()
   for (const { strip } of nodes) {
     if (strip === null) continue
     let index = strip.from
     for (const [term, count] of strip.runs) {
       for (const end = index + count; index < end; index++) {
-        const known = terms.get(index)
-        if (known === undefined) terms.set(index, term)
-        else if (known !== term) parting.add(index)
+        const firstTerm = terms.get(index)
+        if (firstTerm === undefined) terms.set(index, term)
+        else if (firstTerm !== term) divergent.add(index)
       }
     }
   }
-  return parting
+  return divergent
 }
 
-function partingCells(parting: ReadonlySet<number>, { first, last, cell }: Frame, style: Style): Cell[] {
-  const cells: Cell[] = Array.from({ length: (last - first + 1) * cell }, () => BLANK)
-  const differs = (style.ascii ? SIGNS.ascii : SIGNS.unicode).differs
-  for (const index of parting) if (index >= first && index <= last) cells[(index - first + 1) * cell - 1] = { sign: differs, tone: 'bad' }
+function divergenceCells(divergent: ReadonlySet<number>, { first, last, cell }: IndexRange, style: Style): ScreenCell[] {
+  const cells: ScreenCell[] = Array.from({ length: (last - first + 1) * cell }, () => BLANK_CELL)
+  const differs = (style.ascii ? GLYPHS.ascii : GLYPHS.unicode).differs
+  for (const index of divergent) if (index >= first && index <= last) cells[(index - first + 1) * cell - 1] = { sign: differs, tone: 'bad' }
   return cells
 }
 
-/** `logs differ from index 14: n1 n2 have term 3, n3 n4 n5 term 5`. */
-function partingWords(nodes: readonly NodeScene[], parting: ReadonlySet<number>, called: string, style: Style): readonly Row[] {
+/** Describes the first divergence, as in `the logs differ from index 14: n1 n2 have term 3, n3 has term 5`. */
+function divergenceSummary(
+  nodes: readonly NodeScene[],
+  divergent: ReadonlySet<number>,
+  termLabel: string,
+  style: Style,
+): readonly StyledRow[] {
   if (nodes.length < 2) return []
-  if (parting.size === 0)
-    return [[span(`${(style.ascii ? SIGNS.ascii : SIGNS.unicode).sure} the logs agree wherever they overlap`, 'good')]]
-  const index = Math.min(...parting)
+  if (divergent.size === 0)
+    return [[span(`${(style.ascii ? GLYPHS.ascii : GLYPHS.unicode).sure} the logs agree wherever they overlap`, 'good')]]
+  const index = Math.min(...divergent)
   const holders = new Map<number, string[]>()
   for (const { id, strip } of nodes) {
     const term = strip === null ? null : termAt(strip, index)
@@ -161,12 +171,14 @@ function partingWords(nodes: readonly NodeScene[], parting: ReadonlySet<number>,
   }
   const sides = [...holders]
     .sort(([a], [b]) => a - b)
-    .map(([term, ids]) => `${ids.join(' ')} ${ids.length === 1 ? 'has' : 'have'} ${called} ${term}`)
-  return [[span(`${(style.ascii ? SIGNS.ascii : SIGNS.unicode).differs} the logs differ from index ${index}: ${sides.join(', ')}`, 'bad')]]
+    .map(([term, ids]) => `${ids.join(' ')} ${ids.length === 1 ? 'has' : 'have'} ${termLabel} ${term}`)
+  return [
+    [span(`${(style.ascii ? GLYPHS.ascii : GLYPHS.unicode).differs} the logs differ from index ${index}: ${sides.join(', ')}`, 'bad')],
+  ]
 }
 
 function factCells(nodes: readonly NodeScene[], name: string): number {
-  return nodes.reduce((most, node) => Math.max(most, factOf(node, name).length), name.length)
+  return nodes.reduce((max, node) => Math.max(max, factOf(node, name).length), name.length)
 }
 
 function factOf({ facts }: NodeScene, name: string): string {
@@ -175,5 +187,5 @@ function factOf({ facts }: NodeScene, name: string): string {
 
 function factSpan(node: NodeScene, name: string, cells: number): Span {
   const warn = node.facts.find((fact) => fact.name === name)?.warn === true
-  return span(`  ${column(factOf(node, name), cells, 'right')}`, warn ? 'warn' : 'plain')
+  return span(`  ${fitColumn(factOf(node, name), cells, 'right')}`, warn ? 'warn' : 'plain')
 }

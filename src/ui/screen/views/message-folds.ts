@@ -1,25 +1,25 @@
-/** Messages as rows of a sequence diagram: what belongs together (a fan-out, its answers, a run of heartbeats) is folded into one row. */
+/** Groups related messages (a fan-out, its replies, a run of heartbeats) into single rows of the sequence diagram. */
 import type { EndpointId } from '../../../machine/contract.ts'
-import { ownName } from '../../../machine/event-names.ts'
+import { eventNameOf } from '../../../machine/event-names.ts'
 import type { MessageRecord } from '../../../stream/events.ts'
 import { messageKind } from '../../../stream/message-kind.ts'
 
-export interface MessageFold {
+export interface MessageGroup {
   readonly kind: string
-  /** The event that the first of them is; empty where the recording has no names. */
+  /** Event name of the first message; empty if the recording has no event names. */
   readonly name: string
-  /** `passed`, or why they were dropped. */
+  /** `passed`, or the reason why the messages were dropped. */
   readonly fate: string
-  /** Of the first of them, microseconds since the run began. */
+  /** Send time of the first message, in microseconds since the start of the run. */
   readonly atUs: number
   readonly from: readonly EndpointId[]
   readonly to: readonly EndpointId[]
   readonly count: number
-  /** The longest any of them was under way. */
+  /** The longest transit time in the group. */
   readonly tookUs: number
 }
 
-interface Open {
+interface OpenGroup {
   readonly kind: string
   readonly name: string
   readonly fate: string
@@ -31,74 +31,88 @@ interface Open {
   tookUs: number
 }
 
-/** Messages of one kind with one fate, and those of their folds that may still grow. */
-interface Family {
+/** The messages of one type and fate, with their groups that can still grow. */
+interface MessageClass {
   readonly kind: string
   readonly fate: string
-  growing: readonly Open[]
+  growing: readonly OpenGroup[]
 }
 
-/** A kind with more than this many in sight is common: its runs are folded over whole slots of time. */
-const COMMON = 30
-const COMMON_SLOT_US = 3_000_000
-/** Others fold only what was said in one breath. */
-const BREATH_US = 40_000
-/** Folds of one family that grow side by side, such as the heartbeats of two leaders. */
-const SIDE_BY_SIDE = 2
-const MOST_GROWING = 8
+/** A message type that occurs more often than this is grouped over whole time slots. */
+const FREQUENT_COUNT = 30
+const FREQUENT_SLOT_US = 3_000_000
+/** Less frequent types are grouped only within a burst of this length. */
+const BURST_US = 40_000
+/** Number of groups of one frequent type per time slot, e.g. for the heartbeats of two leaders. */
+const MAX_PARALLEL_GROUPS = 2
+const MAX_OPEN_GROUPS = 8
 
-/** In order of their first message. Bounds are multiples of time, so that a fold looks the same in every frame. */
-export function foldMessages(records: readonly MessageRecord[]): readonly MessageFold[] {
-  const families = new Map<string, Family>()
+/** Returns groups ordered by their first message. Time slots have fixed boundaries, so that groups are stable from frame to frame. */
+export function groupMessages(records: readonly MessageRecord[]): readonly MessageGroup[] {
+  const classes = new Map<string, MessageClass>()
   const counts = new Map<string, number>()
-  const sorted = records.map(([, , , type, fate]): Family => {
-    const family = familyOf(families, type, fate)
-    counts.set(family.kind, (counts.get(family.kind) ?? 0) + 1)
-    return family
+  const classByRecord = records.map(([, , , type, fate]): MessageClass => {
+    const messageClass = classOf(classes, type, fate)
+    counts.set(messageClass.kind, (counts.get(messageClass.kind) ?? 0) + 1)
+    return messageClass
   })
-  const folds: Open[] = []
+  const groups: OpenGroup[] = []
   for (const [i, record] of records.entries()) {
-    const family = sorted[i]
-    if (family === undefined) continue
-    const common = (counts.get(family.kind) ?? 0) > COMMON
-    const fold = add(family, record, common)
-    if (fold !== null) folds.push(fold)
+    const messageClass = classByRecord[i]
+    if (messageClass === undefined) continue
+    const isFrequent = (counts.get(messageClass.kind) ?? 0) > FREQUENT_COUNT
+    const group = addToGroup(messageClass, record, isFrequent)
+    if (group !== null) groups.push(group)
   }
-  return folds
+  return groups
 }
 
-/** By what stands in the record, so that its kind is cut out once. */
-function familyOf(families: Map<string, Family>, type: string, fate: string): Family {
+/** Also caches the class under the raw type, so that each type string is parsed only once. */
+function classOf(classes: Map<string, MessageClass>, type: string, fate: string): MessageClass {
   const key = `${type} ${fate}`
-  const known = families.get(key)
-  if (known !== undefined) return known
+  const cached = classes.get(key)
+  if (cached !== undefined) return cached
   const kind = messageKind(type)
-  const family = families.get(`${kind} ${fate}`) ?? { kind, fate, growing: [] }
-  families.set(`${kind} ${fate}`, family)
-  families.set(key, family)
-  return family
+  const messageClass = classes.get(`${kind} ${fate}`) ?? { kind, fate, growing: [] }
+  classes.set(`${kind} ${fate}`, messageClass)
+  classes.set(key, messageClass)
+  return messageClass
 }
 
-/** Into a fold that grows, or into a new one, which is answered. */
-function add(family: Family, [atUs, from, to, , , tookUs, stamp = '']: MessageRecord, common: boolean): Open | null {
-  const slot = common ? Math.floor(atUs / COMMON_SLOT_US) : -1
-  const side = family.growing.filter((fold) => fold.slot === slot && (common || atUs - fold.atUs < BREATH_US))
-  const crowded = common && side.length >= SIDE_BY_SIDE ? side.at(-1) : undefined
-  const home = side.find((fold) => fits(fold, from, to)) ?? crowded
-  if (home === undefined) {
-    const fold: Open = { kind: family.kind, name: ownName(stamp), fate: family.fate, atUs, slot, from: [from], to: [to], count: 1, tookUs }
-    family.growing = [...side, fold].slice(-MOST_GROWING)
-    return fold
+/** Adds the message to an open group and returns null, or returns a new group for it. */
+function addToGroup(
+  messageClass: MessageClass,
+  [atUs, from, to, , , tookUs, stamp = '']: MessageRecord,
+  isFrequent: boolean,
+): OpenGroup | null {
+  const slot = isFrequent ? Math.floor(atUs / FREQUENT_SLOT_US) : -1
+  const candidates = messageClass.growing.filter((group) => group.slot === slot && (isFrequent || atUs - group.atUs < BURST_US))
+  const overflow = isFrequent && candidates.length >= MAX_PARALLEL_GROUPS ? candidates.at(-1) : undefined
+  const target = candidates.find((group) => fits(group, from, to)) ?? overflow
+  if (target === undefined) {
+    const group: OpenGroup = {
+      kind: messageClass.kind,
+      name: eventNameOf(stamp),
+      fate: messageClass.fate,
+      atUs,
+      slot,
+      from: [from],
+      to: [to],
+      count: 1,
+      tookUs,
+    }
+    messageClass.growing = [...candidates, group].slice(-MAX_OPEN_GROUPS)
+    return group
   }
-  if (!home.from.includes(from)) home.from.push(from)
-  if (!home.to.includes(to)) home.to.push(to)
-  home.count++
-  home.tookUs = Math.max(home.tookUs, tookUs)
+  if (!target.from.includes(from)) target.from.push(from)
+  if (!target.to.includes(to)) target.to.push(to)
+  target.count++
+  target.tookUs = Math.max(target.tookUs, tookUs)
   return null
 }
 
-/** One sender to many, or many to one receiver. */
-function fits({ from, to }: Open, sender: EndpointId, receiver: EndpointId): boolean {
+/** Whether the group would still have a single sender or a single receiver. */
+function fits({ from, to }: OpenGroup, sender: EndpointId, receiver: EndpointId): boolean {
   const sameSender = from.length === 1 && from[0] === sender
   const sameReceiver = to.length === 1 && to[0] === receiver
   return sameSender || sameReceiver

@@ -1,10 +1,10 @@
-/** What the nodes keep: the ring, the parts or the tasks of a mode that has them, else the replicated logs. */
+/** The view of the nodes' stored state: the hash ring, the shards or the tasks if the mode has them, or else the replicated logs. */
 import { span } from '../../style.ts'
 import type { BodyView } from '../types.ts'
 import { logSheet } from './log.ts'
-import { partsSheet } from './parts.ts'
+import { shardsSheet } from './parts.ts'
 import { ringSheet } from './ring.ts'
-import { sheetView, title } from './sheet.ts'
+import { sheetTitle, sheetView } from './sheet.ts'
 import { tasksSheet } from './tasks.ts'
 
 const NO_TASKS = 'no tasks yet; try: job count lines="aba abc"'
@@ -17,15 +17,15 @@ const view = sheetView({
   sheet(request) {
     const { scene } = request
     if (scene.ring !== null) return ringSheet(request)
-    if (scene.parts !== null) return partsSheet(request, scene.parts)
+    if (scene.parts !== null) return shardsSheet(request, scene.parts)
     if (scene.tasks !== null) return tasksSheet(request, scene.tasks)
     if (scene.nodes.some(({ strip }) => strip !== null)) return logSheet(request)
     return {
-      head: [title(scene.banner?.keeps?.word ?? 'ring or log', [], request.style)],
+      head: [sheetTitle(scene.banner?.keeps?.word ?? 'ring or log', [], request.style)],
       body: [[span(scene.banner?.keeps?.word === 'tasks' ? NO_TASKS : 'no node has told yet what it keeps', 'dim')]],
       foot: [],
     }
   },
 })
 
-export const ringOrLogView: BodyView = { ...view, ofMode: true }
+export const dataView: BodyView = { ...view, ofMode: true }

@@ -1,17 +1,17 @@
-/** What the views have in common: rows that stay at the top and at the bottom, and between them a list that scrolls. */
+/** The common structure of views: a sheet with a fixed header and footer and a scrolling body. */
 import type { Scene } from '../../../stream/scene.ts'
-import { fitRow, type Row, rowWidth, type Span, type Style, span, type Tone } from '../../style.ts'
+import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../../style.ts'
 import type { Area, BodyView, ViewState } from '../types.ts'
 
 export interface Sheet {
-  /** The first of them is the title. */
-  readonly head: readonly Row[]
-  readonly body: readonly Row[]
-  readonly foot: readonly Row[]
+  /** Fixed header rows; the first is the title. */
+  readonly head: readonly StyledRow[]
+  readonly body: readonly StyledRow[]
+  readonly foot: readonly StyledRow[]
 }
 
-/** What a view is told. `need`: rows of the body, counted from where it begins, beyond which nothing is looked at. */
-export interface Request {
+/** The input for building a sheet. `need` is the number of body rows, counted from the anchored end, that the caller will read. */
+export interface SheetRequest {
   readonly scene: Scene
   readonly state: ViewState
   readonly area: Area
@@ -24,59 +24,67 @@ interface SheetSpec {
   readonly name: string
   readonly help: string
   readonly begins: 'top' | 'bottom'
-  sheet(request: Request): Sheet
+  sheet(request: SheetRequest): Sheet
 }
 
-/** Views stand as far from the left edge as the rest of the screen, where a column matters little. */
+/** From this width on, views are indented by one column like the other panes. */
 const INSET_FROM_COLUMNS = 40
 
-/** Nothing keeps more rows than this, so nobody scrolls further. */
-const MOST_ROWS = 10_000
+/** Upper bound on the body rows of any view, and so on the scroll range. */
+const MAX_ROWS = 10_000
 
-/** The foot gives way to so many rows of the body: five servers and the names above them fit below a lesson on 24 rows. */
-const LEAST_BODY = 6
+/** The footer is dropped to keep this many body rows, so that a header and five nodes fit below a lesson on a 24-row screen. */
+const MIN_BODY_ROWS = 6
 
 export function sheetView({ digit, name, help, begins, sheet }: SheetSpec): BodyView {
   const inset = (area: Area): number => (area.columns >= INSET_FROM_COLUMNS ? 1 : 0)
   const draw = (scene: Scene, state: ViewState, area: Area, style: Style, need: number): Sheet =>
-    sheet({ scene, state, area: { ...area, columns: area.columns - inset(area) }, style, need: Math.min(need, MOST_ROWS) })
+    sheet({ scene, state, area: { ...area, columns: area.columns - inset(area) }, style, need: Math.min(need, MAX_ROWS) })
   return {
     digit,
     name,
     help,
     begins,
     extent(scene, state, area, style) {
-      const { head, body, foot } = draw(scene, state, area, style, MOST_ROWS)
-      return Math.max(0, body.length - roomFor({ head, body, foot }, area.rows).body)
+      const { head, body, foot } = draw(scene, state, area, style, MAX_ROWS)
+      return Math.max(0, body.length - allocateRows({ head, body, foot }, area.rows).body)
     },
     rows(scene, state, area, style) {
       if (area.rows <= 0 || area.columns <= 0) return []
-      // A row more than is shown, so that it is known whether there is one.
-      const drawn = draw(scene, state, area, style, state.scroll + area.rows + 1)
-      const room = roomFor(drawn, area.rows)
-      const scroll = Math.min(Math.max(0, state.scroll), Math.max(0, drawn.body.length - room.body))
-      const first = begins === 'top' ? scroll : Math.max(0, drawn.body.length - room.body - scroll)
-      const body = drawn.body.slice(first, first + room.body)
-      const more = { above: first, below: drawn.body.length - first - body.length }
+      // Request one extra row, to find out whether there is more to scroll to.
+      const content = draw(scene, state, area, style, state.scroll + area.rows + 1)
+      const room = allocateRows(content, area.rows)
+      const scroll = Math.min(Math.max(0, state.scroll), Math.max(0, content.body.length - room.body))
+      const first = begins === 'top' ? scroll : Math.max(0, content.body.length - room.body - scroll)
+      const body = content.body.slice(first, first + room.body)
+      const more = { above: first, below: content.body.length - first - body.length }
       const columns = area.columns - inset(area)
-      const head = drawn.head.slice(0, room.head).map((row, i) => (i === 0 ? titled(row, more, columns, style) : row))
+      const head = content.head.slice(0, room.head).map((row, i) => (i === 0 ? withScrollIndicator(row, more, columns, style) : row))
       const margin = inset(area) === 0 ? [] : [span(' ')]
-      return [...head, ...body, ...drawn.foot.slice(0, room.foot)].map((row) => [...margin, ...fitRow(row, columns)])
+      return [...head, ...body, ...content.foot.slice(0, room.foot)].map((row) => [...margin, ...fitRow(row, columns)])
     },
   }
 }
 
-/** The body keeps half of few rows; then the head, then the foot get what is left. */
-function roomFor({ head, body, foot }: Sheet, rows: number): { readonly head: number; readonly body: number; readonly foot: number } {
-  const heads = Math.min(head.length, Math.max(0, Math.floor(rows / 2)))
-  const feet = Math.max(0, Math.min(foot.length, Math.floor((rows - heads) / 2), rows - heads - Math.min(body.length, LEAST_BODY)))
-  return { head: heads, body: Math.max(0, rows - heads - feet), foot: feet }
+/** Divides the height among the sections. The header gets at most half, and the footer at most half of the rest. */
+function allocateRows({ head, body, foot }: Sheet, rows: number): { readonly head: number; readonly body: number; readonly foot: number } {
+  const headRows = Math.min(head.length, Math.max(0, Math.floor(rows / 2)))
+  const footRows = Math.max(
+    0,
+    Math.min(foot.length, Math.floor((rows - headRows) / 2), rows - headRows - Math.min(body.length, MIN_BODY_ROWS)),
+  )
+  return { head: headRows, body: Math.max(0, rows - headRows - footRows), foot: footRows }
 }
 
-/** The title with what is out of sight at its right edge. */
-function titled(row: Row, { above, below }: { readonly above: number; readonly below: number }, columns: number, style: Style): Row {
-  const signs = style.ascii ? ['^', 'v'] : ['↑', '↓']
-  const words = [above > 0 ? `${signs[0]} more` : '', below > 0 ? `${signs[1]} more` : ''].filter((word) => word !== '').join(' ')
+/** Adds `↑ more` or `↓ more` at the right edge of the title if rows are hidden. */
+function withScrollIndicator(
+  row: StyledRow,
+  { above, below }: { readonly above: number; readonly below: number },
+  columns: number,
+  style: Style,
+): StyledRow {
+  const arrows = style.ascii ? ['^', 'v'] : ['↑', '↓']
+  const words = [above > 0 ? `${arrows[0]} more` : '', below > 0 ? `${arrows[1]} more` : ''].filter((word) => word !== '').join(' ')
   if (words === '') return row
   const room = columns - words.length - 2
   if (room < 8) return row
@@ -84,19 +92,18 @@ function titled(row: Row, { above, below }: { readonly above: number; readonly b
   return [...cut, span(`${' '.repeat(room - rowWidth(cut))}  ${words}`, 'dim')]
 }
 
-/** `messages  repeated ones folded · only /vote`: the name of a view and what it says about itself. Empty words are left out. */
-export function title(name: string, words: readonly string[], style: Style): Row {
-  const said = words.filter((word) => word !== '').join(style.ascii ? ', ' : ' · ')
-  return [span(name, 'bold'), span(said === '' ? '' : `  ${said}`, 'dim')]
+/** Renders a view's name and its non-empty notes, as in `messages  repeated ones folded · only /vote`. */
+export function sheetTitle(name: string, words: readonly string[], style: Style): StyledRow {
+  const subtitle = words.filter((word) => word !== '').join(style.ascii ? ', ' : ' · ')
+  return [span(name, 'bold'), span(subtitle === '' ? '' : `  ${subtitle}`, 'dim')]
 }
 
-/** A sign and what it means. */
-export type Meaning = readonly [sign: string, words: string, tone: Tone]
+export type LegendEntry = readonly [sign: string, words: string, tone: Tone]
 
-/** Signs explained in one row, the most needed first: what does not fit whole is left out. */
-export function legendRow(meanings: readonly Meaning[], columns: number): Row {
+/** Renders a one-row legend, dropping the entries at the end that do not fit. */
+export function legendRow(entries: readonly LegendEntry[], columns: number): StyledRow {
   const row: Span[] = []
-  for (const [sign, words, tone] of meanings) {
+  for (const [sign, words, tone] of entries) {
     const next = [span(`${row.length === 0 ? '' : '  '}${sign}`, tone), span(` ${words}`, 'dim')]
     if (rowWidth([...row, ...next]) > columns) break
     row.push(...next)

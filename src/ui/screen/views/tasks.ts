@@ -1,39 +1,47 @@
-/** Work in tasks: how far each one is, who does it, and which attempts came for nothing. */
-import type { TaskPicture, TasksPicture } from '../../../modes/face.ts'
-import { type Row, type Style, span, type Tone } from '../../style.ts'
+/** Shows a job's tasks: the state of each, the nodes that ran it, and the attempts that were lost. */
+import type { JobProgress, TaskProgress } from '../../../modes/face.ts'
+import { type Style, type StyledRow, span, type Tone } from '../../style.ts'
 import { bandRows } from '../draw/band.ts'
-import { type Cell, column } from '../draw/cells.ts'
-import { type Sign, sign } from '../signs.ts'
-import { legendRow, type Request, type Sheet, title } from './sheet.ts'
+import { fitColumn, type ScreenCell } from '../draw/cells.ts'
+import { type GlyphName, glyphFor } from '../signs.ts'
+import { legendRow, type Sheet, type SheetRequest, sheetTitle } from './sheet.ts'
 
 const NAME_CELLS = 11
 const STATE_CELLS = 7
 
-const SIGNS: Readonly<Record<TaskPicture['state'], readonly [sign: Sign, tone: Tone]>> = {
+const STATE_GLYPHS: Readonly<Record<TaskProgress['state'], readonly [sign: GlyphName, tone: Tone]>> = {
   waits: ['dot', 'dim'],
   runs: ['moving', 'accent'],
   done: ['solid', 'good'],
   lost: ['lost', 'bad'],
 }
 
-export function tasksSheet({ area, style }: Request, { about, tasks }: TasksPicture): Sheet {
-  const cells = tasks.map(({ state }): Cell => {
-    const [name, tone] = SIGNS[state]
-    return { sign: sign(name, style), tone }
+export function tasksSheet({ area, style }: SheetRequest, { about, tasks }: JobProgress): Sheet {
+  const cells = tasks.map(({ state }): ScreenCell => {
+    const [name, tone] = STATE_GLYPHS[state]
+    return { sign: glyphFor(name, style), tone }
   })
-  const meanings = Object.entries(SIGNS).map(([state, [name, tone]]) => [sign(name, style), state, tone] as const)
+  const legend = Object.entries(STATE_GLYPHS).map(([state, [name, tone]]) => [glyphFor(name, style), state, tone] as const)
   return {
-    head: [title('tasks', [about], style), ...bandRows(cells, area.columns, style), legendRow(meanings, area.columns), []],
-    body: [[span(`${column('task', NAME_CELLS)}${column('state', STATE_CELLS)}who`, 'dim')], ...tasks.map((task) => taskRow(task, style))],
+    head: [sheetTitle('tasks', [about], style), ...bandRows(cells, area.columns, style), legendRow(legend, area.columns), []],
+    body: [
+      [span(`${fitColumn('task', NAME_CELLS)}${fitColumn('state', STATE_CELLS)}who`, 'dim')],
+      ...tasks.map((task) => taskRow(task, style)),
+    ],
     foot: [],
   }
 }
 
-function taskRow({ name, state, attempts, from }: TaskPicture, style: Style): Row {
-  const who = attempts.flatMap(([node, became]) => {
-    if (became === 'lost') return [span(`${node} ${sign('lost', style)}  `, 'bad')]
-    return [span(`${node}  `, became === 'done' ? 'good' : 'accent')]
+function taskRow({ name, state, attempts, from }: TaskProgress, style: Style): StyledRow {
+  const attemptSpans = attempts.flatMap(([node, outcome]) => {
+    if (outcome === 'lost') return [span(`${node} ${glyphFor('lost', style)}  `, 'bad')]
+    return [span(`${node}  `, outcome === 'done' ? 'good' : 'accent')]
   })
   const source = from.length === 0 ? [] : [span(`from ${from.join(' ')}`, 'dim')]
-  return [span(column(name, NAME_CELLS), 'bold'), span(column(state, STATE_CELLS), SIGNS[state][1]), ...who, ...source]
+  return [
+    span(fitColumn(name, NAME_CELLS), 'bold'),
+    span(fitColumn(state, STATE_CELLS), STATE_GLYPHS[state][1]),
+    ...attemptSpans,
+    ...source,
+  ]
 }

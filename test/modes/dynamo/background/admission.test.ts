@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import { LatencyAdmission, shareOf } from '../../../../src/modes/dynamo/admission.ts'
-import type { House } from '../../../../src/modes/dynamo/house.ts'
-import { readOptions } from '../../../../src/modes/dynamo/settings.ts'
+import { backgroundShareOf, LatencyAdmissionControl } from '../../../../src/modes/dynamo/admission.ts'
+import type { NodeContext } from '../../../../src/modes/dynamo/house.ts'
+import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
 
 function world(settings: Readonly<Record<string, string>> = {}) {
-  const house = { nowUs: 0, options: readOptions(settings), deferred: 0, count: (_name: string, by = 1) => (house.deferred += by) }
-  const admission = new LatencyAdmission(house as unknown as House)
+  const house = { nowUs: 0, options: parseDynamoOptions(settings), deferred: 0, count: (_name: string, by = 1) => (house.deferred += by) }
+  const admission = new LatencyAdmissionControl(house as unknown as NodeContext)
   const minute = (us: number): void => {
     for (let i = 0; i < 60; i++) {
       house.nowUs += 1_000_000
-      for (let n = 0; n < 10; n++) admission.served(us)
+      for (let n = 0; n < 10; n++) admission.recordLatency(us)
     }
     house.nowUs += 1_000_000
   }
@@ -47,7 +47,7 @@ describe('admission (§6.5)', () => {
 
   it('is judged by the slow tail, not by the mean', () => {
     const { admission, house } = world()
-    for (let i = 0; i < 1_000; i++) admission.served(i % 50 === 0 ? 200_000 : 1_000)
+    for (let i = 0; i < 1_000; i++) admission.recordLatency(i % 50 === 0 ? 200_000 : 1_000)
     house.nowUs = 1_500_000
     admission.admit(1)
     expect(admission.admit(1_000_000)).toBeLessThan(100)
@@ -70,11 +70,13 @@ describe('admission (§6.5)', () => {
 
   it('knows a percentile within a class of a tenth', () => {
     const { admission, house } = world()
-    for (let i = 1; i <= 1_000; i++) admission.served(i * 100)
+    for (let i = 1; i <= 1_000; i++) admission.recordLatency(i * 100)
     house.nowUs = 1_000_000
     const latency = admission.latencyUs ?? 0
     expect(latency).toBeGreaterThanOrEqual(99_000)
     expect(latency).toBeLessThan(99_000 * 1.1)
-    expect([shareOf(null, 1), shareOf(25, 50), shareOf(50, 50), shareOf(100, 50)]).toEqual([1, 1, 0, 0])
+    expect([backgroundShareOf(null, 1), backgroundShareOf(25, 50), backgroundShareOf(50, 50), backgroundShareOf(100, 50)]).toEqual([
+      1, 1, 0, 0,
+    ])
   })
 })

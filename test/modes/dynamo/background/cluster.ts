@@ -3,9 +3,9 @@
 import { decode, encode } from '../../../../src/machine/codec.ts'
 import type { EndpointId, MachineEvent, Message, Output, Stream } from '../../../../src/machine/contract.ts'
 import { EventHeap } from '../../../../src/machine/heap.ts'
-import { type Random, seeded } from '../../../../src/machine/random.ts'
-import type { Body, House } from '../../../../src/modes/dynamo/house.ts'
-import type { Copy } from '../../../../src/modes/dynamo/versions.ts'
+import { type Random, seededRandom } from '../../../../src/machine/random.ts'
+import type { MessageBody, NodeContext } from '../../../../src/modes/dynamo/house.ts'
+import type { KeyCopy } from '../../../../src/modes/dynamo/versions.ts'
 import { BackgroundNode } from './node.ts'
 
 export interface ClusterOptions {
@@ -40,7 +40,7 @@ export class Cluster {
   readonly #options: ClusterOptions
   readonly #places = new Map<EndpointId, Place>()
   readonly #cuts = new Set<string>()
-  readonly #answers = new Map<string, Body>()
+  readonly #answers = new Map<string, MessageBody>()
   /** Every message that was sent, by type. */
   readonly sent = new Map<string, number>()
   #largest = 0
@@ -49,7 +49,7 @@ export class Cluster {
 
   constructor(ids: readonly EndpointId[], options: ClusterOptions = {}) {
     this.#options = options
-    this.random = seeded(`cluster/${options.seed ?? '1'}`)
+    this.random = seededRandom(`cluster/${options.seed ?? '1'}`)
     for (const id of ids) this.start(id, ids)
   }
 
@@ -83,7 +83,7 @@ export class Cluster {
       members: place.members,
       settings: { n: '3', ...this.#options.settings },
       bug: this.#options.bug ?? 'none',
-      random: seeded(`${this.#options.seed ?? '1'}/${id}/${place.lives}`),
+      random: seededRandom(`${this.#options.seed ?? '1'}/${id}/${place.lives}`),
     })
     const life: Life = { machine, wakeUs: Number.POSITIVE_INFINITY }
     place.life = life
@@ -127,7 +127,7 @@ export class Cluster {
   }
 
   /** Something done inside of a node, as if a message had asked for it. */
-  inside<T>(id: EndpointId, act: (house: House) => T): T {
+  inside<T>(id: EndpointId, act: (house: NodeContext) => T): T {
     const place = this.#place(id)
     const { life } = place
     if (life === null) throw new Error(`${id} is dead`)
@@ -138,13 +138,13 @@ export class Cluster {
   }
 
   /** A client's request; read the answer with `answerTo` once it is there. */
-  request(to: EndpointId, body: Body, from: EndpointId = 'c0'): string {
+  request(to: EndpointId, body: MessageBody, from: EndpointId = 'c0'): string {
     const id = `${from}.${++this.#asked}`
     this.#carry(from, to, { ...body, id } as Message)
     return id
   }
 
-  answerTo(request: string): Body | null {
+  answerTo(request: string): MessageBody | null {
     return this.#answers.get(request) ?? null
   }
 
@@ -231,7 +231,7 @@ export class Cluster {
     if (this.#cuts.has(`${from} ${to}`) || (loss > 0 && this.random.chance(loss))) return
     this.#heap.push(this.nowUs + Math.round(latencyUs * (0.5 + this.random.next())), () => {
       if (this.#cuts.has(`${from} ${to}`)) return
-      const body = decode(bytes) as Body
+      const body = decode(bytes) as MessageBody
       const place = this.#places.get(to)
       if (place === undefined && typeof body.re === 'string') this.#answers.set(body.re, body)
       if (place?.life) this.#step(place, place.life, [{ kind: 'message', from, message: body }])
@@ -246,7 +246,7 @@ export class Cluster {
 }
 
 /** A copy of one version, made by the n-th event of this actor. */
-export function copyOf(actor: string, n: number, value: string | null, wallMs = EPOCH_MS): Copy {
+export function copyOf(actor: string, n: number, value: string | null, wallMs = EPOCH_MS): KeyCopy {
   return { seen: { clock: { [actor]: n }, dots: [] }, versions: [{ dot: { actor, n }, clock: {}, value, op: `c1.${n}`, wallMs }] }
 }
 

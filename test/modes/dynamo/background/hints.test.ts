@@ -72,7 +72,7 @@ describe('hints', () => {
     expect(hint(cluster, 'n5', 'n2', wanted)).toEqual(wanted.map(() => false))
     for (const key of wanted) {
       const [home] = homesOf(cluster, key).filter((id) => id !== 'n2')
-      cluster.inside(home ?? '', ({ copies }) => copies.take(key, copyOf('n5', 1, key), 'replicate'))
+      cluster.inside(home ?? '', ({ copies }) => copies.merge(key, copyOf('n5', 1, key), 'replicate'))
     }
     cluster.restart('n2')
     cluster.run(100_000)
@@ -106,7 +106,7 @@ describe('hints', () => {
     hint(cluster, 'n5', 'n2', wanted)
     for (const key of wanted) {
       for (const home of homesOf(cluster, key).filter((id) => id !== 'n2')) {
-        cluster.inside(home, ({ copies }) => copies.take(key, copyOf('n5', 1, key), 'replicate'))
+        cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n5', 1, key), 'replicate'))
       }
     }
     cluster.wipe('n5')
@@ -152,7 +152,9 @@ describe('hints', () => {
     const [key = ''] = keysOf(cluster, 'n2', 'n5', 1)
     cluster.cut(['n5'], ['n2'])
     cluster.inside('n5', ({ hints }) => hints.add('n2', key, copyOf('n5', 1, 'old')))
-    cluster.inside('n2', ({ copies }) => copies.take(key, { ...copyOf('n5', 2, 'new'), seen: { clock: { n5: 2 }, dots: [] } }, 'replicate'))
+    cluster.inside('n2', ({ copies }) =>
+      copies.merge(key, { ...copyOf('n5', 2, 'new'), seen: { clock: { n5: 2 }, dots: [] } }, 'replicate'),
+    )
     cluster.run(3 * S)
     cluster.heal()
     cluster.until('delivered', () => cluster.house('n5').hints.count() === 0)
@@ -166,7 +168,7 @@ describe('hints', () => {
         hints.add('n1', 'k', copyOf('n5', 1, 'a'))
         hints.add('n2', 'k', copyOf('n4', 1, 'b'))
         return hints
-          .of('k')
+          .mergedCopyOf('k')
           ?.versions.map(({ value }) => value)
           .sort()
           .join()

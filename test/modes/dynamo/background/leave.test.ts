@@ -11,7 +11,7 @@ const ALL = keys(60)
 function filled(options: ConstructorParameters<typeof Cluster>[1] = {}): Cluster {
   const cluster = new Cluster(nodeIds(5), options)
   for (const key of ALL)
-    for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.take(key, copyOf('n1', 1, key), 'write'))
+    for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'write'))
   cluster.run(S)
   return cluster
 }
@@ -19,7 +19,7 @@ function filled(options: ConstructorParameters<typeof Cluster>[1] = {}): Cluster
 /** A write that one home alone has, as if it had acknowledged it while nobody else could hear it. */
 function writeAlone(cluster: Cluster, node: EndpointId): string {
   const key = ALL.find((one) => homesOf(cluster, one).includes(node)) ?? ''
-  cluster.inside(node, ({ copies }) => copies.take(key, copyOf(node, 1, 'only here'), 'write'))
+  cluster.inside(node, ({ copies }) => copies.merge(key, copyOf(node, 1, 'only here'), 'write'))
   cluster.run(100_000)
   return key
 }
@@ -111,7 +111,7 @@ describe('a leaver is followed until nobody needs it', () => {
     const copy = copyOf('n1', 2, 'late')
     let answer: unknown = 'none yet'
     cluster.inside('n1', (house) =>
-      house.ask('n5', { type: 'replicate', key: 'late', copy, home: null, durable: true, cause: 'replicate' }, S, (said) => {
+      house.call('n5', { type: 'replicate', key: 'late', copy, home: null, durable: true, cause: 'replicate' }, S, (said) => {
         answer = said
       }),
     )
@@ -235,7 +235,7 @@ describe('all leave at once', () => {
     const ids = nodeIds(count)
     const cluster = new Cluster(ids, { settings: { n: '1', r: '1', w: '1' } })
     for (const key of ALL)
-      for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.take(key, copyOf('n1', 1, key), 'write'))
+      for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'write'))
     cluster.run(S)
     if (apart) for (const node of ids) cluster.cut([node], rest(node))
     const asked = ids.map((node) => cluster.request(node, { type: 'leave', node }))

@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.ts'
 
 export function homesOf(cluster: Cluster, key: string, seenBy: EndpointId = cluster.alive[0] ?? ''): readonly EndpointId[] {
   const { ring } = cluster.house(seenBy).membership
-  return ring.homes(ring.partitionOf(key))
+  return ring.replicasOf(ring.partitionOf(key))
 }
 
 export function valueAt(cluster: Cluster, id: EndpointId, key: string): string | null {

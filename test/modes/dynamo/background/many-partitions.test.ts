@@ -11,10 +11,10 @@ function refill(partitions: number): { readonly lookups: number; readonly sessio
   cluster.restart('n3')
   const { transfers, membership } = cluster.house('n3')
   const { ring } = membership
-  const homes = ring.homes.bind(ring)
+  const homes = ring.replicasOf.bind(ring)
   let lookups = 0
   Object.assign(ring, {
-    homes: (partition: number) => {
+    replicasOf: (partition: number) => {
       lookups++
       return homes(partition)
     },

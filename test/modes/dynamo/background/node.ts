@@ -1,48 +1,48 @@
 /** A node of everything but client requests: its parts within reach of a test. */
 import type { Input, InspectQuery, Machine, Output, StepInput } from '../../../../src/machine/contract.ts'
-import { createAdmission } from '../../../../src/modes/dynamo/admission.ts'
-import { CopyStore } from '../../../../src/modes/dynamo/copies.ts'
-import { LocalDetector } from '../../../../src/modes/dynamo/detector.ts'
-import { createHints } from '../../../../src/modes/dynamo/hints.ts'
-import type { Body } from '../../../../src/modes/dynamo/house.ts'
-import { Kernel } from '../../../../src/modes/dynamo/kernel.ts'
+import { createAdmissionControl } from '../../../../src/modes/dynamo/admission.ts'
+import { InMemoryReplicaStore } from '../../../../src/modes/dynamo/copies.ts'
+import { LocalFailureDetector } from '../../../../src/modes/dynamo/detector.ts'
+import { createHintStore } from '../../../../src/modes/dynamo/hints.ts'
+import type { MessageBody } from '../../../../src/modes/dynamo/house.ts'
+import { NodeKernel } from '../../../../src/modes/dynamo/kernel.ts'
 import { createMembership } from '../../../../src/modes/dynamo/membership.ts'
-import { HashTree } from '../../../../src/modes/dynamo/merkle-tree.ts'
-import type { Part } from '../../../../src/modes/dynamo/parts.ts'
-import { createReaper } from '../../../../src/modes/dynamo/reaper.ts'
-import { decodeRecord } from '../../../../src/modes/dynamo/records.ts'
-import { createSync } from '../../../../src/modes/dynamo/sync.ts'
+import { XorMerkleTree } from '../../../../src/modes/dynamo/merkle-tree.ts'
+import type { NodeComponent } from '../../../../src/modes/dynamo/parts.ts'
+import { createTombstoneCollector } from '../../../../src/modes/dynamo/reaper.ts'
+import { decodeDynamoRecord } from '../../../../src/modes/dynamo/records.ts'
+import { createAntiEntropy } from '../../../../src/modes/dynamo/sync.ts'
 import { createTransfers } from '../../../../src/modes/dynamo/transfers.ts'
 import { createVersioning } from '../../../../src/modes/dynamo/versions/versionings.ts'
-import type { NodeRoleOptions } from '../../../../src/modes/mode.ts'
+import type { NodeMachineOptions } from '../../../../src/modes/mode.ts'
 
 export class BackgroundNode implements Machine {
-  readonly #kernel: Kernel
-  readonly #parts: readonly Part[]
+  readonly #kernel: NodeKernel
+  readonly #parts: readonly NodeComponent[]
   #started = false
 
-  constructor(options: NodeRoleOptions) {
-    const kernel = new Kernel(options, createVersioning)
+  constructor(options: NodeMachineOptions) {
+    const kernel = new NodeKernel(options, createVersioning)
     const membership = createMembership(kernel, options.members)
-    const copies = new CopyStore(kernel, () => new HashTree())
-    const detector = new LocalDetector(kernel)
-    const hints = createHints(kernel)
+    const copies = new InMemoryReplicaStore(kernel, () => new XorMerkleTree())
+    const detector = new LocalFailureDetector(kernel)
+    const hints = createHintStore(kernel)
     const transfers = createTransfers(kernel)
-    kernel.settle({ membership, copies, detector, hints, transfers, admission: createAdmission(kernel) })
+    kernel.attach({ membership, copies, detector, hints, transfers, admission: createAdmissionControl(kernel) })
     this.#kernel = kernel
-    this.#parts = [membership, copies, hints, transfers, createSync(kernel), createReaper(kernel)]
+    this.#parts = [membership, copies, hints, transfers, createAntiEntropy(kernel), createTombstoneCollector(kernel)]
   }
 
   /** Its options may be set, as `set` does. */
-  get house(): Kernel {
+  get house(): NodeKernel {
     return this.#kernel
   }
 
   step({ nowUs, wallMs, inputs }: StepInput): Output {
-    this.#kernel.now(nowUs, wallMs)
+    this.#kernel.setTime(nowUs, wallMs)
     for (const input of inputs) this.#take(input)
     if (this.#started) this.#kernel.runDue()
-    return this.#kernel.finish()
+    return this.#kernel.takeOutput()
   }
 
   inspect(_query: InspectQuery): unknown {
@@ -54,12 +54,12 @@ export class BackgroundNode implements Machine {
       this.#started = true
       this.#kernel.start(input.incarnation)
       for (const stream of ['log', 'bulk'] as const) {
-        for (const bytes of input[stream]) for (const part of this.#parts) part.recover?.(decodeRecord(bytes, stream))
-        this.#kernel.recovered(stream, input[stream].length)
+        for (const bytes of input[stream]) for (const part of this.#parts) part.recover?.(decodeDynamoRecord(bytes, stream))
+        this.#kernel.finishRecovery(stream, input[stream].length)
       }
       for (const part of this.#parts) part.begin?.(input.lostDisk)
     }
-    if (input.kind === 'message') this.#kernel.receive(input.from, input.message as Body)
-    if (input.kind === 'stored') this.#kernel.stored(input.stream, input.upTo)
+    if (input.kind === 'message') this.#kernel.receive(input.from, input.message as MessageBody)
+    if (input.kind === 'stored') this.#kernel.markDurable(input.stream, input.upTo)
   }
 }

@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest'
 import { nodeIds } from '../../../../src/machine/ids.ts'
-import type { Copy } from '../../../../src/modes/dynamo/versions.ts'
+import type { KeyCopy } from '../../../../src/modes/dynamo/versions.ts'
 import { Cluster, copyOf, keys } from './cluster.ts'
 import { homesOf, isQuiet, valueAt } from './looks.ts'
 
 const S = 1_000_000
 const GRACE = { grace: '3s', 'anti-entropy-every': '1s' }
 
-function put(cluster: Cluster, key: string, copy: Copy, without: readonly string[] = []): void {
+function put(cluster: Cluster, key: string, copy: KeyCopy, without: readonly string[] = []): void {
   for (const home of homesOf(cluster, key, 'n1').filter((id) => !without.includes(id))) {
-    cluster.inside(home, ({ copies }) => copies.take(key, copy, 'replicate'))
+    cluster.inside(home, ({ copies }) => copies.merge(key, copy, 'replicate'))
   }
 }
 
 /** A delete that has seen the first version. */
-function deleted(cluster: Cluster): Copy {
+function deleted(cluster: Cluster): KeyCopy {
   const wallMs = cluster.house('n1').wallMs
   return copyOf('n1', 2, null, wallMs)
 }
@@ -67,8 +67,8 @@ describe('tombstones', () => {
       if (when === 'later') cluster.cut([away], [other])
       cluster.inside(away, (house) => {
         const copy = house.copies.get('k')
-        for (const peer of house.membership.peers) house.tell(peer, { type: 'replicate', key: 'k', copy, home: null, durable: false })
-        for (const peer of house.membership.peers) house.tell(peer, { type: 'handoff', items: [['k', copy]] })
+        for (const peer of house.membership.peers) house.send(peer, { type: 'replicate', key: 'k', copy, home: null, durable: false })
+        for (const peer of house.membership.peers) house.send(peer, { type: 'handoff', items: [['k', copy]] })
       })
       cluster.run(10 * S)
       cluster.heal()
@@ -100,7 +100,7 @@ describe('tombstones', () => {
     put(cluster, 'k', deleted(cluster))
     if (as === 'copy') cluster.inside(homes[2] ?? '', ({ copies }) => copies.drop('k'))
     const old = copyOf('n1', 1, 'old')
-    if (as === 'copy') cluster.inside(homes[2] ?? '', ({ copies }) => copies.take('k', old, 'replicate'))
+    if (as === 'copy') cluster.inside(homes[2] ?? '', ({ copies }) => copies.merge('k', old, 'replicate'))
     else cluster.inside(other, ({ hints }) => hints.add(homes[0] ?? '', 'k', old))
     cluster.run(100_000)
     // Its holder does not answer: for all that is known it has something.
@@ -135,7 +135,7 @@ describe('tombstones', () => {
     const cluster = new Cluster(nodeIds(5), { settings: { grace: '10m' } })
     put(cluster, 'k', copyOf('n1', 1, 'v'))
     const [first = '', , last = ''] = homesOf(cluster, 'k')
-    cluster.inside(first, ({ copies }) => copies.take('k', deleted(cluster), 'write'))
+    cluster.inside(first, ({ copies }) => copies.merge('k', deleted(cluster), 'write'))
     cluster.until('carried', () => valueAt(cluster, last, 'k') === 'deleted')
     expect(isQuiet(cluster, [])).toBe(true)
   })

@@ -1,10 +1,10 @@
 /** Random faults, joins and leaves under writes, on whole nodes; then quiet. What was acknowledged must be there in the end. */
 import type { EndpointId } from '../../../../src/machine/contract.ts'
-import { byNumber } from '../../../../src/machine/ids.ts'
-import { type Random, seeded } from '../../../../src/machine/random.ts'
+import { compareIds } from '../../../../src/machine/ids.ts'
+import { type Random, seededRandom } from '../../../../src/machine/random.ts'
 import { buildRing } from '../../../../src/modes/dynamo/ring/build.ts'
-import { readHistory } from '../../../../src/modes/dynamo/ring/history.ts'
-import { readOptions } from '../../../../src/modes/dynamo/settings.ts'
+import { parseMembershipHistory } from '../../../../src/modes/dynamo/ring/history.ts'
+import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
 import { DynamoCluster, type Setup, values } from '../harness.ts'
 
 export interface SoakOptions extends Setup {
@@ -26,7 +26,7 @@ const LIMIT_MS = 60_000
 
 export function soak(seed: string, { steps = 60, members = true, ...setup }: SoakOptions = {}): SoakResult {
   const cluster = new DynamoCluster({ ...setup, seed })
-  const random = seeded(`soak/${seed}`)
+  const random = seededRandom(`soak/${seed}`)
   const fresh: EndpointId[] = ['n7', 'n8', 'n9']
   if (members) for (const id of fresh) join(cluster, id)
   const open = new Map<string, string>()
@@ -77,12 +77,12 @@ function isWhole(cluster: DynamoCluster, settings: Readonly<Record<string, strin
   const [first, ...others] = known.filter(({ history }) => history !== '')
   if (first === undefined || others.some(({ mapDigest }) => mapDigest !== first.mapDigest)) return false
   if (known.some(({ hints, incoming, outgoing }) => Object.keys(hints).length + incoming + outgoing > 0)) return false
-  const ring = buildRing(readHistory(first.history), readOptions(settings), { distinct: true })
+  const ring = buildRing(parseMembershipHistory(first.history), parseDynamoOptions(settings), { distinct: true })
   const kept = new Map<string, string[]>()
   for (const id of cluster.live())
     for (const [key, digest] of cluster.digests(id)) kept.set(`${key} ${digest}`, [...(kept.get(`${key} ${digest}`) ?? []), id])
   return [...kept].every(([entry, holders]) => {
-    const homes = ring.homes(ring.partitionOf(entry.split(' ')[0] ?? ''))
+    const homes = ring.replicasOf(ring.partitionOf(entry.split(' ')[0] ?? ''))
     return homes.length === holders.length && holders.every((id) => homes.includes(id))
   })
 }
@@ -145,7 +145,7 @@ function comeOrGo(cluster: DynamoCluster, random: Random): void {
 function explain(cluster: DynamoCluster): string {
   return cluster
     .live()
-    .sort(byNumber)
+    .sort(compareIds)
     .map((id) => {
       const { mapDigest, members, hints, incoming, outgoing, keys, down } = cluster.status(id)
       return `${id}: map ${mapDigest.slice(0, 4)} of ${members.length}, ${keys} keys, in ${incoming} out ${outgoing}, hints ${JSON.stringify(hints)}, down ${down.join()}`

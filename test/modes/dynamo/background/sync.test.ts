@@ -9,7 +9,7 @@ const ONE = { partitions: '1', n: '2', r: '1', w: '1' }
 
 function fill(cluster: Cluster, id: string, wanted: readonly string[], n = 1): void {
   cluster.inside(id, ({ copies }) => {
-    for (const key of wanted) copies.take(key, copyOf('n1', n, `${key}/${n}`), 'replicate')
+    for (const key of wanted) copies.merge(key, copyOf('n1', n, `${key}/${n}`), 'replicate')
   })
 }
 
@@ -42,7 +42,7 @@ describe.each(['1', '2', '3'])('anti-entropy with strategy %s', (strategy) => {
     const cluster = new Cluster(nodeIds(5), { settings: { strategy, tokens: '4' } })
     const wanted = keys(200)
     for (const key of wanted)
-      cluster.inside(homesOf(cluster, key)[0] ?? '', ({ copies }) => copies.take(key, copyOf('n1', 1, key), 'write'))
+      cluster.inside(homesOf(cluster, key)[0] ?? '', ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'write'))
     cluster.until('equal', () => isQuiet(cluster, wanted))
     expectSilence(cluster)
   })
@@ -137,11 +137,11 @@ describe('anti-entropy', () => {
     const cluster = new Cluster(nodeIds(2), { settings: ONE })
     const wanted = keys(200)
     cluster.inside('n1', ({ copies }) => {
-      for (const key of wanted) copies.take(key, copyOf('n1', 1, 'x'.repeat(3_000)), 'replicate')
+      for (const key of wanted) copies.merge(key, copyOf('n1', 1, 'x'.repeat(3_000)), 'replicate')
     })
     cluster.until('equal', () => isQuiet(cluster, wanted))
     expect(cluster.largest).toBeLessThan(50 * 1024)
-    cluster.inside('n1', ({ copies }) => copies.take('large', copyOf('n1', 1, 'x'.repeat(60_000)), 'replicate'))
+    cluster.inside('n1', ({ copies }) => copies.merge('large', copyOf('n1', 1, 'x'.repeat(60_000)), 'replicate'))
     cluster.until('equal', () => isQuiet(cluster, [...wanted, 'large']))
   })
 
@@ -151,7 +151,7 @@ describe('anti-entropy', () => {
       const wanted = keys(1_000)
       for (const id of ['n1', 'n2']) {
         cluster.inside(id, ({ admission }) => {
-          for (let i = 0; i < 100; i++) admission.served(latencyUs)
+          for (let i = 0; i < 100; i++) admission.recordLatency(latencyUs)
         })
       }
       fill(cluster, 'n1', wanted)
@@ -192,9 +192,9 @@ describe('anti-entropy', () => {
     const cluster = new Cluster(nodeIds(2), { settings: ONE })
     const wanted = keys(50)
     cluster.inside('n1', ({ copies }) => {
-      for (const key of wanted) copies.take(key, copyOf('n1', 1, key), 'replicate')
+      for (const key of wanted) copies.merge(key, copyOf('n1', 1, key), 'replicate')
       const copy = copyOf('n1', 1, 'corrupt')
-      copies.take('bad', { ...copy, versions: [{ ...copy.versions[0], op: 'not a name' } as never] }, 'replicate')
+      copies.merge('bad', { ...copy, versions: [{ ...copy.versions[0], op: 'not a name' } as never] }, 'replicate')
     })
     cluster.until('the others', () => wanted.every((key) => valueAt(cluster, 'n2', key) === key))
     expect(valueAt(cluster, 'n2', 'bad')).toBeNull()

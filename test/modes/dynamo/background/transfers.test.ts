@@ -9,7 +9,7 @@ const QUIET = { 'anti-entropy': 'off', tokens: '4' }
 function filled(count: number, wanted: readonly string[], options: ClusterOptions = {}): Cluster {
   const cluster = new Cluster(nodeIds(count), { ...options, settings: { ...QUIET, ...options.settings } })
   for (const key of wanted) {
-    for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.take(key, copyOf('n1', 1, key), 'replicate'))
+    for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'replicate'))
   }
   cluster.run(S)
   return cluster
@@ -43,7 +43,7 @@ describe.each(['1', '2', '3'])('strategy %s', (strategy) => {
       // By the map of whoever coordinates, which may be an older one.
       const by = cluster.alive[i % 6] ?? 'n1'
       for (const home of homesOf(cluster, key, cluster.house(by).membership.isMember ? by : 'n1')) {
-        cluster.inside(home, ({ copies }) => copies.take(key, copyOf('n1', 1, key), 'replicate'))
+        cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'replicate'))
       }
       expectNothingLost(cluster, [wanted[i] ?? 'k0', key])
     }
@@ -84,14 +84,14 @@ describe('a new home', () => {
     join(cluster, 'n5')
     cluster.restart('n5')
     const { membership, transfers } = cluster.house('n5')
-    const arriving = Array.from({ length: membership.ring.partitions }, (_, p) => p).filter((p) => transfers.arriving(p) !== null)
+    const arriving = Array.from({ length: membership.ring.partitions }, (_, p) => p).filter((p) => transfers.substitutesFor(p) !== null)
     expect(arriving.length).toBeGreaterThan(0)
     expect(transfers.incoming).toBe(arriving.length)
     for (const partition of arriving) {
-      expect(transfers.arriving(partition)).not.toContain('n5')
+      expect(transfers.substitutesFor(partition)).not.toContain('n5')
       // Whoever keeps it no more is the one that has it for sure.
-      const [first = ''] = transfers.arriving(partition) ?? []
-      expect(membership.ring.homes(partition)).not.toContain(first)
+      const [first = ''] = transfers.substitutesFor(partition) ?? []
+      expect(membership.ring.replicasOf(partition)).not.toContain(first)
     }
     cluster.heal()
     cluster.until('arrived', () => cluster.house('n5').transfers.incoming === 0)
@@ -106,7 +106,7 @@ describe('a new home', () => {
     // n1 was away for all but a few of the writes.
     for (const [i, key] of wanted.entries()) {
       for (const home of homesOf(cluster, key).filter((id) => id !== 'n1' || i < 10)) {
-        cluster.inside(home, ({ copies }) => copies.take(key, copyOf('n2', 1, key), 'replicate'))
+        cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n2', 1, key), 'replicate'))
       }
     }
     cluster.run(S)
@@ -214,12 +214,12 @@ describe('who is no home any more', () => {
       for (const key of wanted) {
         const partition = ring.partitionOf(key)
         const name = ring.nameOf(partition)
-        const homes = [...between.homes(partition), ...ring.homes(partition)]
-        for (const gone of founders.homes(partition).filter((id) => !homes.includes(id))) {
+        const homes = [...between.replicasOf(partition), ...ring.replicasOf(partition)]
+        for (const gone of founders.replicasOf(partition).filter((id) => !homes.includes(id))) {
           const peer = gone === 'n1' ? 'n2' : 'n1'
           let partial: unknown = null
           cluster.inside(peer, (house) =>
-            house.ask(gone, { type: 'sync-roots', map: ring.digest, roots: [[name, '']] }, S, (said) => {
+            house.call(gone, { type: 'sync-roots', map: ring.digest, roots: [[name, '']] }, S, (said) => {
               partial = said?.partial
             }),
           )
@@ -237,7 +237,7 @@ describe('who is no home any more', () => {
     const clock = Object.fromEntries(Array.from({ length: 1_100 }, (_, i) => [`n1.${i + 2}`, 1]))
     const unreadable = { ...copyOf('n1', 1, 'v'), seen: { clock, dots: [] } }
     for (const key of keys(40)) {
-      for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.take(key, unreadable, 'replicate'))
+      for (const home of homesOf(cluster, key)) cluster.inside(home, ({ copies }) => copies.merge(key, unreadable, 'replicate'))
     }
     join(cluster, 'n5')
     cluster.run(2 * S)
@@ -254,7 +254,7 @@ describe('who is no home any more', () => {
       const wanted = keys(200)
       for (const key of wanted) {
         const [home = ''] = homesOf(cluster, key)
-        cluster.inside(home, ({ copies }) => copies.take(key, copyOf('n1', 1, key), 'replicate'))
+        cluster.inside(home, ({ copies }) => copies.merge(key, copyOf('n1', 1, key), 'replicate'))
       }
       join(cluster, 'n4')
       for (let i = 0; i < 4; i++) {

@@ -2,17 +2,17 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { nodeIds } from '../../../../src/machine/ids.ts'
 import { buildRing, type RingOptions } from '../../../../src/modes/dynamo/ring/build.ts'
-import type { Change } from '../../../../src/modes/dynamo/ring/ring.ts'
-import { positionOf } from '../../../../src/modes/position.ts'
+import type { RingChange } from '../../../../src/modes/dynamo/ring/ring.ts'
+import { ringPositionOf } from '../../../../src/modes/position.ts'
 
 const OPTIONS: RingOptions = { strategy: 3, partitions: 64, tokens: 16, n: 3, racks: new Map() }
 const STRATEGIES = [1, 2, 3] as const
 
-function founders(count: number): readonly Change[] {
+function founders(count: number): readonly RingChange[] {
   return nodeIds(count).map((node) => ({ kind: 'join', node, at: 0, by: node }))
 }
 
-function ring(history: readonly Change[], options: Partial<RingOptions> = {}, distinct = true) {
+function ring(history: readonly RingChange[], options: Partial<RingOptions> = {}, distinct = true) {
   return buildRing(history, { ...OPTIONS, ...options }, { distinct })
 }
 
@@ -32,9 +32,9 @@ const strategy = fc.constantFrom(...STRATEGIES)
 
 describe('positions', () => {
   it('are MD5 (§4.1), the first 48 bits', () => {
-    expect(positionOf('')).toBe(0xd41d8cd98f00)
-    expect(positionOf('abc')).toBe(0x900150983cd2)
-    expect(positionOf('Åse')).toBe(positionOf('\u00c5se'))
+    expect(ringPositionOf('')).toBe(0xd41d8cd98f00)
+    expect(ringPositionOf('abc')).toBe(0x900150983cd2)
+    expect(ringPositionOf('Åse')).toBe(ringPositionOf('\u00c5se'))
   })
 })
 
@@ -48,7 +48,7 @@ describe('one history, one ring', () => {
           const [a, b] = [ring(sorted, { strategy }), ring(shuffled, { strategy })]
           expect(b.digest).toBe(a.digest)
           expect(b.members).toEqual(a.members)
-          expect(all(b.partitions).map((p) => b.preference(p))).toEqual(all(a.partitions).map((p) => a.preference(p)))
+          expect(all(b.partitions).map((p) => b.preferenceListOf(p))).toEqual(all(a.partitions).map((p) => a.preferenceListOf(p)))
         },
       ),
       { numRuns: 100 },
@@ -62,7 +62,7 @@ describe('one history, one ring', () => {
   })
 
   it('the last change of a node decides; at one time a leave comes after a join', () => {
-    const history: Change[] = [
+    const history: RingChange[] = [
       ...founders(3),
       { kind: 'leave', node: 'n2', at: 2, by: 'n1' },
       { kind: 'join', node: 'n2', at: 5, by: 'n3' },
@@ -79,10 +79,10 @@ describe('preference lists (§4.3)', () => {
       fc.property(history, strategy, fc.constantFrom(1, 3, 5), fc.constantFrom(5, 64), (changes, strategy, n, partitions) => {
         const built = ring(changes, { strategy, n, partitions })
         for (const partition of all(built.partitions)) {
-          const list = built.preference(partition)
+          const list = built.preferenceListOf(partition)
           expect(new Set(list).size).toBe(list.length)
           expect([...list].sort()).toEqual([...built.members].sort())
-          expect(built.homes(partition)).toEqual(list.slice(0, n))
+          expect(built.replicasOf(partition)).toEqual(list.slice(0, n))
         }
       }),
       { numRuns: 100 },
@@ -91,19 +91,19 @@ describe('preference lists (§4.3)', () => {
 
   it.each(STRATEGIES)('with fewer nodes than N the list is short, and with none it is empty (strategy %i)', (strategy) => {
     const two = ring(founders(2), { strategy })
-    expect([...two.homes(two.partitionOf('city'))].sort()).toEqual(['n1', 'n2'])
+    expect([...two.replicasOf(two.partitionOf('city'))].sort()).toEqual(['n1', 'n2'])
     const none = ring([], { strategy })
-    expect(none.homes(none.partitionOf('city'))).toEqual([])
+    expect(none.replicasOf(none.partitionOf('city'))).toEqual([])
   })
 
   it('a key in (A, B] is kept by B, C and D (Figure 2)', () => {
     const built = ring(founders(5), { strategy: 1, tokens: 1 })
-    const around = nodeIds(5).sort((a, b) => positionOf(`${a}/1`) - positionOf(`${b}/1`))
+    const around = nodeIds(5).sort((a, b) => ringPositionOf(`${a}/1`) - ringPositionOf(`${b}/1`))
     for (let i = 0; i < 200; i++) {
       const key = `key${i}`
-      const after = around.findIndex((id) => positionOf(`${id}/1`) >= positionOf(key))
+      const after = around.findIndex((id) => ringPositionOf(`${id}/1`) >= ringPositionOf(key))
       const first = after === -1 ? 0 : after
-      expect(built.homes(built.partitionOf(key))).toEqual([0, 1, 2].map((k) => around[(first + k) % 5]))
+      expect(built.replicasOf(built.partitionOf(key))).toEqual([0, 1, 2].map((k) => around[(first + k) % 5]))
     }
   })
 
@@ -112,7 +112,7 @@ describe('preference lists (§4.3)', () => {
     for (const strategy of STRATEGIES) {
       const built = ring(founders(7), { strategy, racks })
       for (const partition of all(built.partitions)) {
-        const homes = built.homes(partition)
+        const homes = built.replicasOf(partition)
         expect(new Set(homes.map((id) => racks.get(id) ?? id)).size).toBe(3)
       }
     }
@@ -121,18 +121,18 @@ describe('preference lists (§4.3)', () => {
   it('two racks and N = 3: both have a copy', () => {
     const racks = new Map(nodeIds(6).map((id, i) => [id, i < 3 ? 'left' : 'right']))
     const built = ring(founders(6), { racks })
-    for (const partition of all(64)) expect(new Set(built.homes(partition).map((id) => racks.get(id))).size).toBe(2)
+    for (const partition of all(64)) expect(new Set(built.replicasOf(partition).map((id) => racks.get(id))).size).toBe(2)
   })
 
   it('bug same-node-replicas lists a node more than once', () => {
     const share = (nodes: number): number => {
       const built = ring(founders(nodes), {}, false)
-      return all(64).filter((p) => new Set(built.homes(p)).size < 3).length / 64
+      return all(64).filter((p) => new Set(built.replicasOf(p)).size < 3).length / 64
     }
     // P4: 51 % at five nodes, 27 % at ten.
     expect(share(5)).toBeGreaterThan(0.3)
     expect(share(10)).toBeGreaterThan(0.1)
-    expect(ring(founders(5), {}, false).homes(0)).toHaveLength(3)
+    expect(ring(founders(5), {}, false).replicasOf(0)).toHaveLength(3)
   })
 })
 

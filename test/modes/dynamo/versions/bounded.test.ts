@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { readOptions } from '../../../../src/modes/dynamo/settings.ts'
-import { readCopy } from '../../../../src/modes/dynamo/shape.ts'
+import { parseDynamoOptions } from '../../../../src/modes/dynamo/settings.ts'
+import { parseCopy } from '../../../../src/modes/dynamo/shape.ts'
 import { createVersioning } from '../../../../src/modes/dynamo/versions/versionings.ts'
-import type { Copy } from '../../../../src/modes/dynamo/versions.ts'
+import type { KeyCopy } from '../../../../src/modes/dynamo/versions.ts'
 
-const versioning = createVersioning(readOptions({}), 'none')
+const versioning = createVersioning(parseDynamoOptions({}), 'none')
 
 /** As after so many lives of n1, each of which wrote once; the first write was seen by none of the others. */
-function after(lives: number): Copy {
+function after(lives: number): KeyCopy {
   const clock = Object.fromEntries([['n1', 1], ...Array.from({ length: lives - 1 }, (_, i) => [`n1.${i + 2}`, 1] as const)])
   const versions = [1, lives].map((life) => {
     return { dot: { actor: life === 1 ? 'n1' : `n1.${life}`, n: 1 }, clock: {}, value: `v${life}`, op: `c1.${life}`, wallMs: life }
@@ -18,10 +18,10 @@ function after(lives: number): Copy {
 it('a key that was written in thousands of lives can still be read, and its replicas agree', () => {
   const write = { context: null, value: 'new', op: 'c2.1', actor: 'n1.1200', wallMs: 1_200 }
   const { copy } = versioning.write(after(1_100), write)
-  expect(readCopy(copy)).toEqual(copy)
+  expect(parseCopy(copy)).toEqual(copy)
   expect(copy.versions.map(({ value }) => value)).toEqual(['v1', 'v1100', 'new'])
   const [old, merged] = [after(900), versioning.merge(copy, after(900))]
-  expect(readCopy(merged)).toEqual(merged)
+  expect(parseCopy(merged)).toEqual(merged)
   expect(versioning.digest(versioning.merge(old, copy))).toBe(versioning.digest(merged))
   for (const one of [old, copy]) expect(versioning.digest(versioning.merge(merged, one))).toBe(versioning.digest(merged))
 })

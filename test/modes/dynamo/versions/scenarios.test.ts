@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { NOTHING } from '../../../../src/modes/dynamo/versions/causality.ts'
-import type { Causality, Clock, Copy, Version } from '../../../../src/modes/dynamo/versions.ts'
+import { NO_EVENTS } from '../../../../src/modes/dynamo/versions/causality.ts'
+import type { CausalContext, KeyCopy, ValueVersion, VectorClock } from '../../../../src/modes/dynamo/versions.ts'
 import { make, Replicas } from './replicas.ts'
 
-const clocks = ({ versions }: Copy): Clock[] => versions.map(({ clock }) => clock)
+const clocks = ({ versions }: KeyCopy): VectorClock[] => versions.map(({ clock }) => clock)
 
 describe('F1: the evolution of Figure 3', () => {
   test('classic: the clocks are those of the paper', () => {
@@ -48,7 +48,7 @@ describe('F1: the evolution of Figure 3', () => {
 
 /** Two clients write in turn, each with what its own last write left it. */
 function alternate(replicas: Replicas, puts: number): string[] {
-  const contexts: (Causality | null)[] = [null, null]
+  const contexts: (CausalContext | null)[] = [null, null]
   return Array.from({ length: puts }, (_, i) => {
     const { context, op } = replicas.put('n1', `v${i}`, contexts[i % 2] ?? null)
     contexts[i % 2] = context
@@ -101,7 +101,7 @@ test('F22: six blind puts are six siblings, wherever they are made', () => {
 })
 
 /** Eleven nodes write in turn, each over the last; the last one's copy, and the first version. */
-function eleven(cap: number): { first: Copy; last: Copy; replicas: Replicas } {
+function eleven(cap: number): { first: KeyCopy; last: KeyCopy; replicas: Replicas } {
   const replicas = new Replicas(make('classic', { cap }))
   let held = replicas.put('n1', 'v1', null).context
   const first = replicas.at('n1')
@@ -130,7 +130,7 @@ describe('F23: eleven coordinators and a clock of ten', () => {
 
   test('ten coordinators fit into ten entries', () => {
     const replicas = new Replicas(make('classic', { cap: 10 }))
-    let held: Causality | null = null
+    let held: CausalContext | null = null
     for (let i = 1; i <= 10; i++) {
       replicas.send(`n${i - 1}`, `n${i}`)
       held = replicas.put(`n${i}`, `v${i}`, held).context
@@ -145,7 +145,7 @@ describe('F23: eleven coordinators and a clock of ten', () => {
       const node = `n${(i * 3) % 7}`
       for (let other = 0; other < 7; other++) if (i % 4 > 0) replicas.send(`n${other}`, node)
       const { op } = replicas.put(node, `v${i}`, i % 3 === 0 ? null : replicas.read(node).context)
-      const { dot, clock } = replicas.at(node).versions.find((version) => version.op === op) as Version
+      const { dot, clock } = replicas.at(node).versions.find((version) => version.op === op) as ValueVersion
       expect(used.has(`${dot.actor}:${dot.n}`)).toBe(false)
       used.add(`${dot.actor}:${dot.n}`)
       if (kind === 'classic') expect(clock[dot.actor]).toBe(dot.n)
@@ -175,7 +175,7 @@ describe('a clock that is cut may not forget the event it stands for', () => {
   })
 
   test('classic: bug=prune-own-dot cuts the very entry, and nothing descends from the version any more', () => {
-    const clockOf = (bug: string): Clock => {
+    const clockOf = (bug: string): VectorClock => {
       const replicas = new Replicas(make('classic', { cap: 2, bug }))
       replicas.put('n3', 'v', { clock: { n1: 1, n2: 1 }, dots: [] })
       return clocks(replicas.at('n3'))[0] ?? {}
@@ -186,8 +186,14 @@ describe('a clock that is cut may not forget the event it stands for', () => {
 })
 
 describe('V4: equal clocks of different writes replace nothing', () => {
-  const version = (value: string, dot = { actor: 'n1', n: 1 }): Version => ({ dot, clock: { n1: 1 }, value, op: `c1.${value}`, wallMs: 0 })
-  const copyOf = (one: Version): Copy => ({ seen: { clock: { [one.dot.actor]: one.dot.n }, dots: [] }, versions: [one] })
+  const version = (value: string, dot = { actor: 'n1', n: 1 }): ValueVersion => ({
+    dot,
+    clock: { n1: 1 },
+    value,
+    op: `c1.${value}`,
+    wallMs: 0,
+  })
+  const copyOf = (one: ValueVersion): KeyCopy => ({ seen: { clock: { [one.dot.actor]: one.dot.n }, dots: [] }, versions: [one] })
 
   test.each(['dotted', 'classic', 'merged'] as const)('%s keeps both, and with bug=equal-dominates one', (kind) => {
     const [a, b] = [copyOf(version('1')), copyOf(version('2'))]
@@ -231,7 +237,7 @@ describe('F19: the last writer wins by a clock', () => {
     replicas.put('n1', 'a', null, 5)
     replicas.put('n2', 'b', null, 5)
     expect(replicas.read('n1', 'n2').values).toEqual(replicas.read('n2', 'n1').values)
-    expect(replicas.read('n1').context).toEqual(NOTHING)
+    expect(replicas.read('n1').context).toEqual(NO_EVENTS)
   })
 })
 
@@ -262,7 +268,7 @@ describe('a retry that another coordinator minted again', () => {
     return replicas
   }
   /** What a client holds whose answer came from n1: it does not know of the other event. */
-  const OWN: Causality = { clock: { n1: 1 }, dots: [] }
+  const OWN: CausalContext = { clock: { n1: 1 }, dots: [] }
 
   test('is one write with two events, and a context that was read replaces both', () => {
     const replicas = minted()

@@ -1,24 +1,34 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { seeded } from '../../../../src/machine/random.ts'
-import { add, at, byActor, covers, has, NOTHING, normal, raise, union } from '../../../../src/modes/dynamo/versions/causality.ts'
-import type { Causality, Copy, Versioning } from '../../../../src/modes/dynamo/versions.ts'
+import { seededRandom } from '../../../../src/machine/random.ts'
+import {
+  addDot,
+  advanceTo,
+  byActor,
+  counterOf,
+  coversContext,
+  hasDot,
+  NO_EVENTS,
+  normalizeContext,
+  unionContexts,
+} from '../../../../src/modes/dynamo/versions/causality.ts'
+import type { CausalContext, KeyCopy, Versioning } from '../../../../src/modes/dynamo/versions.ts'
 import { KINDS, make, Replicas } from './replicas.ts'
 
 const actors = ['n1', 'n2', 'n10', '__proto__'] as const
 const dot = fc.record({ actor: fc.constantFrom(...actors), n: fc.integer({ min: 1, max: 6 }) })
 const events = fc.array(dot, { maxLength: 14 })
-const setOf = (dots: readonly { actor: string; n: number }[]): Causality => dots.reduce(add, NOTHING)
+const setOf = (dots: readonly { actor: string; n: number }[]): CausalContext => dots.reduce(addDot, NO_EVENTS)
 
 describe('sets of events', () => {
   test('one way to write each: any order and any grouping make equal data', () => {
     fc.assert(
       fc.property(events, events, (a, b) => {
         const together = setOf([...a, ...b])
-        expect(union(setOf(a), setOf(b))).toEqual(together)
-        expect(union(setOf(b), setOf(a))).toEqual(together)
-        expect(normal(new Map(), [...b, ...a])).toEqual(together)
-        expect(union(together, together)).toEqual(together)
+        expect(unionContexts(setOf(a), setOf(b))).toEqual(together)
+        expect(unionContexts(setOf(b), setOf(a))).toEqual(together)
+        expect(normalizeContext(new Map(), [...b, ...a])).toEqual(together)
+        expect(unionContexts(together, together)).toEqual(together)
       }),
     )
   })
@@ -27,7 +37,7 @@ describe('sets of events', () => {
     fc.assert(
       fc.property(events, dot, (put, asked) => {
         const inside = put.some(({ actor, n }) => actor === asked.actor && n === asked.n)
-        expect(has(setOf(put), asked)).toBe(inside)
+        expect(hasDot(setOf(put), asked)).toBe(inside)
       }),
     )
   })
@@ -36,7 +46,7 @@ describe('sets of events', () => {
     fc.assert(
       fc.property(events, events, (a, b) => {
         const [left, right] = [setOf(a), setOf(b)]
-        expect(covers(left, right)).toBe(b.every((event) => has(left, event)))
+        expect(coversContext(left, right)).toBe(b.every((event) => hasDot(left, event)))
       }),
     )
   })
@@ -47,13 +57,13 @@ describe('sets of events', () => {
       { actor: 'n1', n: 1 },
     ])
     expect(gap).toEqual({ clock: { n1: 1 }, dots: [{ actor: 'n1', n: 3 }] })
-    expect(add(gap, { actor: 'n1', n: 2 })).toEqual({ clock: { n1: 3 }, dots: [] })
-    expect(raise(gap, { actor: 'n1', n: 2 })).toEqual({ clock: { n1: 3 }, dots: [] })
+    expect(addDot(gap, { actor: 'n1', n: 2 })).toEqual({ clock: { n1: 3 }, dots: [] })
+    expect(advanceTo(gap, { actor: 'n1', n: 2 })).toEqual({ clock: { n1: 3 }, dots: [] })
   })
 
   test('names of what every object has are no events', () => {
-    expect(at({}, 'constructor')).toBe(0)
-    expect(at(setOf([{ actor: '__proto__', n: 1 }]).clock, '__proto__')).toBe(1)
+    expect(counterOf({}, 'constructor')).toBe(0)
+    expect(counterOf(setOf([{ actor: '__proto__', n: 1 }]).clock, '__proto__')).toBe(1)
     expect(['n10', 'n2', 'n1'].sort(byActor)).toEqual(['n1', 'n2', 'n10'])
   })
 })
@@ -80,7 +90,7 @@ interface Run {
 function run(versioning: Versioning, list: readonly Step[]): Run {
   const replicas = new Replicas(versioning)
   const writes = new Map<string, Set<string>>()
-  const clients = [0, 1, 2].map(() => ({ context: null as Causality | null, knows: new Set<string>() }))
+  const clients = [0, 1, 2].map(() => ({ context: null as CausalContext | null, knows: new Set<string>() }))
   for (const step of list) {
     const node = `n${step.from}`
     if (step.kind === 'send') {
@@ -116,7 +126,7 @@ describe.each(KINDS)('%s: replicas', (kind) => {
     fc.assert(
       fc.property(steps, (list) => {
         const { replicas } = run(versioning, list)
-        const [a, b, c] = ['n1', 'n2', 'n3'].map((node) => replicas.at(node)) as [Copy, Copy, Copy]
+        const [a, b, c] = ['n1', 'n2', 'n3'].map((node) => replicas.at(node)) as [KeyCopy, KeyCopy, KeyCopy]
         const { merge, digest } = versioning
         expect(merge(a, b)).toEqual(merge(b, a))
         expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)))
@@ -133,7 +143,7 @@ describe.each(KINDS)('%s: replicas', (kind) => {
         const { replicas } = run(versioning, list)
         const nodes = ['n1', 'n2', 'n3', 'n4']
         const pairs = nodes.flatMap((a) => nodes.map((b) => [a, b] as const))
-        for (let round = 0; round < 2; round++) for (const [a, b] of seeded(seed).shuffle(pairs)) replicas.send(a, b)
+        for (let round = 0; round < 2; round++) for (const [a, b] of seededRandom(seed).shuffle(pairs)) replicas.send(a, b)
         expect(new Set(nodes.map((node) => versioning.digest(replicas.at(node)))).size).toBe(1)
       }),
       { numRuns: 60 },
@@ -186,14 +196,14 @@ test('dotted: what a client holds after its write covers no sibling that it has 
 test('a context carries at most eight dots beyond its clock, and those of all that was read', () => {
   const versioning = make('dotted')
   const replicas = new Replicas(versioning)
-  let own: Causality | null = null
+  let own: CausalContext | null = null
   for (let i = 0; i < 40; i++) {
     replicas.put('n1', `other ${i}`, null)
     own = replicas.put('n1', `own ${i}`, own).context
     expect(own.dots.length).toBeLessThanOrEqual(8)
   }
   expect(own?.dots.at(-1)).toEqual({ actor: 'n1', n: 80 })
-  const scattered: Causality = { clock: {}, dots: Array.from({ length: 30 }, (_, i) => ({ actor: 'n2', n: 2 * (i + 1) })) }
+  const scattered: CausalContext = { clock: {}, dots: Array.from({ length: 30 }, (_, i) => ({ actor: 'n2', n: 2 * (i + 1) })) }
   const versions = scattered.dots.slice(0, 12).map((one, i) => ({ dot: one, clock: {}, value: `${i}`, op: `c1.${i}`, wallMs: i }))
   const context = versioning.contextOf({ seen: scattered, versions })
   expect(context.dots).toEqual(scattered.dots.slice(0, 12))
@@ -201,8 +211,8 @@ test('a context carries at most eight dots beyond its clock, and those of all th
 
 test('a context that must forget keeps the newest event of each coordinator, whatever its number', () => {
   const ofN2 = [7, 9, 11, 13, 15, 20, 25].map((n) => ({ actor: 'n2', n }))
-  const held: Causality = { clock: {}, dots: [{ actor: 'n1', n: 2 }, ...ofN2] }
-  const copy: Copy = { seen: { clock: { n1: 2, n2: 28 }, dots: [] }, versions: [] }
+  const held: CausalContext = { clock: {}, dots: [{ actor: 'n1', n: 2 }, ...ofN2] }
+  const copy: KeyCopy = { seen: { clock: { n1: 2, n2: 28 }, dots: [] }, versions: [] }
   const { context } = make('dotted').write(copy, { context: held, value: 'v', op: 'c1.9', actor: 'n2', wallMs: 0 })
   expect(context.dots).toEqual([{ actor: 'n1', n: 2 }, ...ofN2.slice(1), { actor: 'n2', n: 29 }])
 })

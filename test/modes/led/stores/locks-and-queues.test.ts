@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test } from 'vitest'
-import { Store } from '../../../../src/modes/led/store.ts'
-import { type Command, decodeRecord, encodeEntry } from '../../../../src/modes/raft/entry.ts'
+import { ReplicatedStore } from '../../../../src/modes/led/store.ts'
+import { decodeRaftRecord, encodeEntry, type RaftCommand } from '../../../../src/modes/raft/entry.ts'
 
-let store = new Store(8, 'none')
+let store = new ReplicatedStore(8, 'none')
 beforeEach(() => {
-  store = new Store(8, 'none')
+  store = new ReplicatedStore(8, 'none')
 })
 
 /** At a time of the log, in milliseconds. */
@@ -119,12 +119,12 @@ test('the log has one time: a stamp that is behind the last does not turn it bac
 
 describe('records', () => {
   const write = { kind: 'write', client: 'c1', session: 3, serial: 4 } as const
-  test.each<Command>([
+  test.each<RaftCommand>([
     { ...write, f: 'lock', key: 'printer', value: '5s', atMs: 77 },
     { ...write, f: 'put', key: 'file', value: 'x', fence: 'printer:1' },
     { ...write, f: 'put', key: 'file', value: 'x' },
   ])('%j comes back as it was', (command) => {
-    expect(decodeRecord(encodeEntry(1, 1, command).bytes)).toMatchObject({ entry: { command } })
+    expect(decodeRaftRecord(encodeEntry(1, 1, command).bytes)).toMatchObject({ entry: { command } })
   })
 
   test('a plain write has the bytes that it always had', () => {

@@ -3,20 +3,20 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { decode, encode } from '../../../../src/machine/codec.ts'
 import type { ClientCommand } from '../../../../src/modes/led/command.ts'
-import type { Change, Row, StateMachine } from '../../../../src/modes/led/state-machine.ts'
-import { Store } from '../../../../src/modes/led/store.ts'
-import { Keys } from '../../../../src/modes/led/stores/keys.ts'
-import { Locks } from '../../../../src/modes/led/stores/locks.ts'
-import { isTimed } from '../../../../src/modes/led/stores/operations.ts'
-import { Queues } from '../../../../src/modes/led/stores/queues.ts'
+import type { SnapshotRow, StateMachine, StoreCommand } from '../../../../src/modes/led/state-machine.ts'
+import { ReplicatedStore } from '../../../../src/modes/led/store.ts'
+import { KvStore } from '../../../../src/modes/led/stores/keys.ts'
+import { LockStore } from '../../../../src/modes/led/stores/locks.ts'
+import { needsLogTime } from '../../../../src/modes/led/stores/operations.ts'
+import { QueueStore } from '../../../../src/modes/led/stores/queues.ts'
 
 const RUNS = { seed: 1, numRuns: 150 }
 /** Few names and short leases, so that later commands meet what earlier ones left. */
 const NAMES = ['a', 'b'] as const
 
-type Operation = Pick<Change, 'f' | 'value'>
+type Operation = Pick<StoreCommand, 'f' | 'value'>
 
-const operation = (names: readonly string[], value: fc.Arbitrary<Change['value']>): fc.Arbitrary<Operation> =>
+const operation = (names: readonly string[], value: fc.Arbitrary<StoreCommand['value']>): fc.Arbitrary<Operation> =>
   fc.record({ f: fc.constantFrom(...names), value })
 const text = fc.constantFrom<string>('', '1', '-2.5', 'ä')
 const textOrNone: fc.Arbitrary<string | null> = fc.option(text)
@@ -44,9 +44,9 @@ function histories<T>(step: fc.Arbitrary<T>): fc.Arbitrary<[T[], T[], T[]]> {
 }
 
 describe.each([
-  ['keys', (): StateMachine => new Keys(), ON_KEYS],
-  ['locks', (): StateMachine => new Locks('none'), ON_LOCKS],
-  ['queues', (): StateMachine => new Queues('none'), ON_QUEUES],
+  ['keys', (): StateMachine => new KvStore(), ON_KEYS],
+  ['locks', (): StateMachine => new LockStore('none'), ON_LOCKS],
+  ['queues', (): StateMachine => new QueueStore('none'), ON_QUEUES],
 ] as const)('%s', (_name, create, operations) => {
   const step = fc.record({
     operation: operations,
@@ -59,7 +59,7 @@ describe.each([
   test('a restored copy answers as the original does, whatever it held before', () => {
     const property = fc.property(histories(step), ([foreign, covered, later]) => {
       let atMs = 0
-      const change = ({ operation, pauseMs, ...rest }: (typeof later)[number]): Change => {
+      const change = ({ operation, pauseMs, ...rest }: (typeof later)[number]): StoreCommand => {
         atMs += pauseMs
         return { ...operation, ...rest, atMs }
       }
@@ -71,7 +71,7 @@ describe.each([
       const changes = later.map(change)
       const play = (store: StateMachine): unknown => changes.map((one) => [NAMES.map((key) => store.read(key, one.atMs)), store.apply(one)])
       const answers = play(original)
-      copy.restore(decode(encode([...rows])) as Row[])
+      copy.restore(decode(encode([...rows])) as SnapshotRow[])
       expect(play(copy)).toEqual(answers)
       expect([...copy.snapshot()]).toEqual([...original.snapshot()])
     })
@@ -97,7 +97,7 @@ describe('the sessions around the stores', () => {
   type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
   /** Turns steps into log entries that name the sessions which this store has opened. */
-  function clientsOf(store: Store) {
+  function clientsOf(store: ReplicatedStore) {
     const sessions: { readonly id: number; readonly client: string; serial: number }[] = []
     let index = 0
     const commandOf = (one: Step): ClientCommand => {
@@ -106,7 +106,7 @@ describe('the sessions around the stores', () => {
       const session = sessions.at(-1 - age) ?? sessions[0] ?? { id: 0, client: 'c1', serial: 0 }
       const serial = Math.max(1, session.serial + advance)
       session.serial = Math.max(session.serial, serial)
-      const extras = isTimed(operation.f) ? { atMs } : fence === null ? {} : { fence }
+      const extras = needsLogTime(operation.f) ? { atMs } : fence === null ? {} : { fence }
       return { kind: 'write', client: session.client, session: session.id, serial, key, ...operation, ...extras }
     }
     return (one: Step) => {
@@ -119,7 +119,7 @@ describe('the sessions around the stores', () => {
 
   test('a restored copy repeats the same answers, opens the same sessions and lets the same ones expire', () => {
     const property = fc.property(histories(step), ([foreign, covered, later]) => {
-      const [original, copy] = [new Store(MAX_SESSIONS, 'none'), new Store(MAX_SESSIONS, 'none')]
+      const [original, copy] = [new ReplicatedStore(MAX_SESSIONS, 'none'), new ReplicatedStore(MAX_SESSIONS, 'none')]
       const [toOriginal, toCopy] = [clientsOf(original), clientsOf(copy)]
       for (const one of foreign) toCopy(one)
       for (const one of covered) toOriginal(one)

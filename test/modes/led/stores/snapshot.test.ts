@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { decode } from '../../../../src/machine/codec.ts'
-import { type Random, seeded } from '../../../../src/machine/random.ts'
+import { type Random, seededRandom } from '../../../../src/machine/random.ts'
 import type { ClientCommand } from '../../../../src/modes/led/command.ts'
-import { Store } from '../../../../src/modes/led/store.ts'
-import { isTimed } from '../../../../src/modes/led/stores/operations.ts'
-import { PART_BYTES } from '../../../../src/modes/led/stores/parts.ts'
+import { ReplicatedStore } from '../../../../src/modes/led/store.ts'
+import { needsLogTime } from '../../../../src/modes/led/stores/operations.ts'
+import { SNAPSHOT_PART_BYTES } from '../../../../src/modes/led/stores/parts.ts'
 
 const SESSIONS = 6
 
@@ -29,7 +29,7 @@ function drawCommand(random: Random, index: number): ClientCommand {
   const session = random.between(1, 3)
   const serial = Math.ceil(index / random.between(1, 2))
   // The clocks of leaders differ a little.
-  const atMs = isTimed(write.f) ? { atMs: Math.max(0, 10 * index + random.between(-50, 50)) } : {}
+  const atMs = needsLogTime(write.f) ? { atMs: Math.max(0, 10 * index + random.between(-50, 50)) } : {}
   return { kind: 'write', client: `c${session}`, session, serial, key, ...write, ...atMs }
 }
 
@@ -40,13 +40,13 @@ function bytesOf(parts: Iterable<Uint8Array>): readonly string[] {
 
 test('a restored store is the store: equal bytes, and equal answers to whatever comes next', () => {
   for (let seed = 1; seed <= 8; seed++) {
-    const random = seeded(`snapshot ${seed}`)
-    const store = new Store(SESSIONS, 'none')
+    const random = seededRandom(`snapshot ${seed}`)
+    const store = new ReplicatedStore(SESSIONS, 'none')
     const length = random.between(1, 2_000)
     let index = 1
     for (; index <= length; index++) store.apply(index, drawCommand(random, index))
 
-    const copy = new Store(SESSIONS, 'none')
+    const copy = new ReplicatedStore(SESSIONS, 'none')
     // It had another life before.
     for (let other = 1; other < 50; other++) copy.apply(other, drawCommand(random, other))
     copy.restore(store.snapshot())
@@ -61,8 +61,8 @@ test('a restored store is the store: equal bytes, and equal answers to whatever 
 })
 
 test('a snapshot shows one moment, however slowly it is taken', () => {
-  const random = seeded('slow snapshot')
-  const store = new Store(SESSIONS, 'none')
+  const random = seededRandom('slow snapshot')
+  const store = new ReplicatedStore(SESSIONS, 'none')
   for (let index = 1; index <= 3_000; index++) store.apply(index, drawCommand(random, index))
   const at3000 = bytesOf(store.snapshot())
   const slow: Uint8Array[] = []
@@ -77,7 +77,7 @@ test('a snapshot shows one moment, however slowly it is taken', () => {
 
 test('keys that were written in another order leave equal bytes', () => {
   const after = (...keys: readonly string[]): readonly string[] => {
-    const store = new Store(SESSIONS, 'none')
+    const store = new ReplicatedStore(SESSIONS, 'none')
     for (const key of keys) store.run({ client: 'c1', f: 'put', key, value: key })
     return bytesOf(store.snapshot())
   }
@@ -86,18 +86,18 @@ test('keys that were written in another order leave equal bytes', () => {
 })
 
 test('parts are small, but for a value that is larger by itself', () => {
-  const store = new Store(SESSIONS, 'none')
+  const store = new ReplicatedStore(SESSIONS, 'none')
   for (let i = 0; i < 5_000; i++) store.run({ client: 'c1', f: 'put', key: `k${i}`, value: `value ${i}` })
   store.run({ client: 'c1', f: 'put', key: 'k9', value: 'v'.repeat(65_536) })
   const parts = [...store.snapshot()]
-  const large = parts.filter(({ length }) => length > PART_BYTES)
+  const large = parts.filter(({ length }) => length > SNAPSHOT_PART_BYTES)
   expect(large.map((part) => (decode(part) as readonly unknown[]).length)).toEqual([1])
   expect(parts.length).toBeGreaterThan(5)
   expect(parts.length).toBeLessThan(20)
 })
 
 test('what is no snapshot is refused by name', () => {
-  const store = new Store(SESSIONS, 'none')
+  const store = new ReplicatedStore(SESSIONS, 'none')
   expect(() => store.restore([])).toThrow('begins with the sessions')
   const [first = new Uint8Array()] = store.snapshot()
   expect(() => store.restore([first, Uint8Array.from([0xdd, 0, 0, 0, 1, 0xa1, 0x78])])).toThrow('a store x')

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { seeded } from '../../../../src/machine/random.ts'
+import { seededRandom } from '../../../../src/machine/random.ts'
 import { SortedMap } from '../../../../src/modes/led/stores/sorted-map.ts'
 
 /** Texts are compared quickly. */
 const inOrder = (plain: ReadonlyMap<string, number>): string => JSON.stringify([...plain].sort(([a], [b]) => (a < b ? -1 : 1)))
 
 test.each([20, 3_000])('holds what a plain map holds, in order, and each picture stays as it was taken: %i keys', (keys) => {
-  const random = seeded(`sorted ${keys}`)
+  const random = seededRandom(`sorted ${keys}`)
   const map = new SortedMap<number>()
   const plain = new Map<string, number>()
   const pictures: { readonly taken: Iterable<readonly [string, number]>; readonly held: string }[] = []
@@ -20,7 +20,7 @@ test.each([20, 3_000])('holds what a plain map holds, in order, and each picture
     const asked = `k${random.between(1, keys)}`
     if (map.get(asked) !== plain.get(asked)) expect.fail(`get of ${asked} at step ${step}`)
     if (step % 997 === 0) {
-      pictures.push({ taken: map.frozen((key, value) => [key, value]), held: inOrder(plain) })
+      pictures.push({ taken: map.snapshot((key, value) => [key, value]), held: inOrder(plain) })
       const next = [...plain.keys()].filter((key) => key >= asked).sort()[0]
       expect(map.firstFrom(asked)?.key).toBe(next)
     }
@@ -28,5 +28,5 @@ test.each([20, 3_000])('holds what a plain map holds, in order, and each picture
   expect(map.size).toBe(plain.size)
   for (const { taken, held } of pictures) expect(JSON.stringify([...taken])).toBe(held)
   map.clear()
-  expect([...map.frozen((key, value) => [key, value])]).toEqual([])
+  expect([...map.snapshot((key, value) => [key, value])]).toEqual([])
 })

@@ -5,7 +5,7 @@ import { ShardScene } from '../../../../src/sim/directed/sharded-scene.ts'
 import { USERS } from './groups.ts'
 
 function say(scene: ShardScene, client: EndpointId, f: string, value: string | null, key = 'users'): string {
-  const { outcome, code, why, value: answer } = scene.ask(client, f, key, value)
+  const { outcome, code, why, value: answer } = scene.sendAndWait(client, f, key, value)
   return outcome === 'ok' ? String(answer) : `${outcome} ${code}: ${why}`
 }
 
@@ -36,15 +36,15 @@ test('a client that cannot reach the new place of a row leaves the row where it 
 
 test('a fragment that moves to another group takes its rows along', () => {
   const scene = sceneWith('account')
-  scene.ask('c3', 'move', 'p16', 'g2')
+  scene.sendAndWait('c3', 'move', 'p16', 'g2')
   expect(say(scene, 'c1', 'select', 'account=Normal show=fname')).toBe('fname\nRubi\nMichael\nasked 1 of 1')
 })
 
 test('a table names the part where a fragment lies now, also once parts were joined', () => {
   const scene = sceneWith('account')
-  expect(scene.ask('c3', 'merge', 'p15', 'p16').outcome).toBe('ok')
+  expect(scene.sendAndWait('c3', 'merge', 'p15', 'p16').outcome).toBe('ok')
   expect(say(scene, 'c3', 'table', '').split('\n')[1]).toMatch(/^Normal +p15 +g1 /)
-  expect(scene.ask('c3', 'move', 'p15', 'g2').outcome).toBe('ok')
+  expect(scene.sendAndWait('c3', 'move', 'p15', 'g2').outcome).toBe('ok')
 })
 
 test('without a map nothing is asked, and a silent group is no part on its way', () => {
@@ -70,7 +70,7 @@ test('the keys of rows can be read and not written, and keys that only look like
     expect(say(scene, 'c1', f, value, 'users@p48/101')).toMatch(/^fail refused: users@p48\/101 belongs to the table users/)
   expect(say(scene, 'c1', 'get', null, 'bob@p1/')).toMatch(/^fail refused: a key like bob@p1\/ is reserved/)
   for (const key of ['bob@p1/x', 'users@p1/101', 'users']) {
-    expect(scene.ask('c1', 'put', key, 'a\n{"version":1}').outcome).toBe('ok')
+    expect(scene.sendAndWait('c1', 'put', key, 'a\n{"version":1}').outcome).toBe('ok')
     expect(say(scene, 'c1', 'get', null, key)).toBe('a\n{"version":1}')
   }
 })

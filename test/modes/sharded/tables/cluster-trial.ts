@@ -1,14 +1,14 @@
 /** Three clients write to a few rows of a table on a simulated cluster while links are slow, servers die and parts move. Then torn rows are repaired. */
 import type { EndpointId, OperationResult } from '../../../../src/machine/contract.ts'
 import { nodeIds } from '../../../../src/machine/ids.ts'
-import { type Random, seeded } from '../../../../src/machine/random.ts'
+import { type Random, seededRandom } from '../../../../src/machine/random.ts'
 import { MS, SECOND } from '../../../../src/machine/time.ts'
 import { sharded } from '../../../../src/modes/sharded/sharded.ts'
 import { isTableOperation } from '../../../../src/modes/sharded/tables/schema.ts'
-import { calmWorld } from '../../../../src/sim/directed/calm-world.ts'
-import type { Endpoint } from '../../../../src/sim/endpoint.ts'
-import { CALM } from '../../../../src/sim/network.ts'
-import { GroupMonitors } from '../../../../src/sim/sharded-groups.ts'
+import { createFaultFreeWorld } from '../../../../src/sim/directed/calm-world.ts'
+import type { SimEndpoint } from '../../../../src/sim/endpoint.ts'
+import { FAULT_FREE_NETWORK } from '../../../../src/sim/network.ts'
+import { GroupRaftInvariants } from '../../../../src/sim/sharded-groups.ts'
 import type { World } from '../../../../src/sim/world.ts'
 import { TableHistory } from './table-history.ts'
 
@@ -35,13 +35,22 @@ export class ClusterTrial {
   readonly unknown: (readonly [f: string, text: string])[] = []
 
   constructor(seed: number, { cut, timeoutUs = PATIENT_US, turns = 60 }: TrialOptions) {
-    this.#random = seeded(`tables/${seed}`)
+    this.#random = seededRandom(`tables/${seed}`)
     this.#timeoutUs = timeoutUs
     const settings = { 'cut-users': cut, placement: this.#random.pick(['slots', 'mod', 'hash-range', 'range']) }
-    const monitor = (ids: readonly EndpointId[]): GroupMonitors => new GroupMonitors(ids)
+    const monitor = (ids: readonly EndpointId[]): GroupRaftInvariants => new GroupRaftInvariants(ids)
     const onResult = (client: EndpointId, result: OperationResult): void => this.#hear(client, result)
-    const network = { ...CALM, jitterUs: JITTER_US }
-    this.#world = calmWorld({ mode: sharded, seed, bug: 'none', nodes: nodeIds(6), settings, network, monitor, onResult })
+    const network = { ...FAULT_FREE_NETWORK, jitterUs: JITTER_US }
+    this.#world = createFaultFreeWorld({
+      mode: sharded,
+      seed,
+      bug: 'none',
+      nodes: nodeIds(6),
+      settings,
+      network,
+      createChecker: monitor,
+      onResult,
+    })
     this.#alone('insert', this.#newRow())
     this.#run(turns)
   }
@@ -58,7 +67,7 @@ export class ClusterTrial {
   }
 
   #run(turns: number): void {
-    let dead: Endpoint | null = null
+    let dead: SimEndpoint | null = null
     for (let turn = 0; turn < turns; turn++) {
       for (const client of ['c1', 'c2', 'c3']) if (!this.#open.has(client)) this.#write(client)
       if (this.#random.between(0, 9) === 0 && !this.#open.has('c4'))

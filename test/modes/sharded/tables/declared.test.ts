@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { PLACEMENTS } from '../../../../src/modes/sharded/placement.ts'
 import { sharded } from '../../../../src/modes/sharded/sharded.ts'
-import { readTables } from '../../../../src/modes/sharded/tables/declared.ts'
-import { keyText, keyValues } from '../../../../src/modes/sharded/tables/keys.ts'
-import { type Definition, tableFrom, takes } from '../../../../src/modes/sharded/tables/schema.ts'
+import { parseTableDefinitions } from '../../../../src/modes/sharded/tables/declared.ts'
+import { decodePrimaryKey, encodePrimaryKey } from '../../../../src/modes/sharded/tables/keys.ts'
+import { buildTable, fragmentAccepts, type TableDefinition } from '../../../../src/modes/sharded/tables/schema.ts'
 import { Groups } from './groups.ts'
 
 const ORDERS = 'orders: region number=number customer total=number, key region number, rows region: Europe "Middle East" | Asia'
@@ -32,7 +32,7 @@ describe('what is wrong with a definition is said in a sentence', () => {
     ['orders: id city, columns; orders: id city, columns', 'orders is there twice'],
     ['orders: id city, rows city: "Oslo', 'a quote is never closed'],
   ])('%s', (text, why) => {
-    expect(readTables(text)).toBe(why)
+    expect(parseTableDefinitions(text)).toBe(why)
   })
 })
 
@@ -49,12 +49,12 @@ test('a definition comes out as it went in, whatever its values are', () => {
     fc.property(NAMES, VALUES, fc.nat(), (names, values, at) => {
       const column = names[at % names.length] ?? ''
       const text = `t: ${names.join(' ')}, rows ${column}: ${values.map((value) => JSON.stringify(value)).join(' | ')}`
-      const [table] = readTables(text) as readonly Definition[]
+      const [table] = parseTableDefinitions(text) as readonly TableDefinition[]
       expect(table).toMatchObject({ name: 't', key: [names[0]], told: text, cut: { by: 'rows', column } })
-      const { fragments } = tableFrom(table as Definition, 'slots')
+      const { fragments } = buildTable(table as TableDefinition, 'slots')
       // Each value has one place, and so has null where the column may be null.
       for (const value of [...values, ...(column === names[0] ? [] : [null])])
-        expect(fragments.filter((fragment) => takes(fragment, value))).toHaveLength(1)
+        expect(fragments.filter((fragment) => fragmentAccepts(fragment, value))).toHaveLength(1)
     }),
     { seed: 1, numRuns: 200 },
   )
@@ -89,9 +89,9 @@ test('any text is a table, or a sentence on one line', () => {
         fc.array(words, { maxLength: 24 }).map((all) => all.join(' ')),
       ),
       (text) => {
-        const read = readTables(text)
+        const read = parseTableDefinitions(text)
         if (typeof read === 'string') expect(read).toMatch(/^\S.{3,}$/su)
-        else for (const table of read) expect(readTables(table.told)).toEqual([table])
+        else for (const table of read) expect(parseTableDefinitions(table.told)).toEqual([table])
       },
     ),
     { seed: 2, numRuns: 1_000 },
@@ -101,8 +101,8 @@ test('any text is a table, or a sentence on one line', () => {
 test('the key of a row is one text, and comes out of it', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1, maxLength: 4 }), (values) => {
-      expect(keyValues(keyText(values))).toEqual(values)
-      expect(keyText(values)).not.toContain('/')
+      expect(decodePrimaryKey(encodePrimaryKey(values))).toEqual(values)
+      expect(encodePrimaryKey(values)).not.toContain('/')
     }),
     { seed: 3 },
   )
@@ -170,7 +170,7 @@ test('null has a place of its own, and several values can be in one fragment', (
 })
 
 test('no cluster begins with tables that cannot be', () => {
-  const why = (tables: string, placement = 'slots'): string | null | undefined => sharded.refuse?.({ tables, placement }, 6)
+  const why = (tables: string, placement = 'slots'): string | null | undefined => sharded.validateSettings?.({ tables, placement }, 6)
   expect(why('none')).toBe(null)
   expect(why(ORDERS)).toBe(null)
   expect(why('users: id city, columns')).toBe('tables: there is a table users already')
@@ -183,8 +183,8 @@ test('no cluster begins with tables that cannot be', () => {
 })
 
 test('digits with a nought in front are a text of their own', () => {
-  const [table] = readTables('shops: id zip, rows zip: 007 | 8 | 1..6') as readonly Definition[]
-  const { fragments } = tableFrom(table as Definition, 'slots')
-  const names = (value: string): readonly string[] => fragments.filter((one) => takes(one, value)).map(({ name }) => name)
+  const [table] = parseTableDefinitions('shops: id zip, rows zip: 007 | 8 | 1..6') as readonly TableDefinition[]
+  const { fragments } = buildTable(table as TableDefinition, 'slots')
+  const names = (value: string): readonly string[] => fragments.filter((one) => fragmentAccepts(one, value)).map(({ name }) => name)
   expect([names('007'), names('7'), names('8'), names('5')]).toEqual([['007'], [], ['8'], ['1..6']])
 })

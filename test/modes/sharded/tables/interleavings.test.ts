@@ -1,9 +1,9 @@
 /** Clients that work on one row at the same time, under a scheduler that reorders, loses and delays their single reads and writes. */
 import { expect, test } from 'vitest'
-import { type Random, seeded } from '../../../../src/machine/random.ts'
-import { readAll } from '../../../../src/modes/sharded/tables/rows.ts'
+import { type Random, seededRandom } from '../../../../src/machine/random.ts'
+import { parseFragmentScan } from '../../../../src/modes/sharded/tables/rows.ts'
 import type { TableOperation } from '../../../../src/modes/sharded/tables/schema.ts'
-import type { Answer, Ask } from '../../../../src/modes/sharded/tables/work.ts'
+import type { FragmentRequest, StatementResult } from '../../../../src/modes/sharded/tables/work.ts'
 import { Groups } from './groups.ts'
 import { TableHistory } from './table-history.ts'
 
@@ -21,22 +21,22 @@ class Race {
   readonly #lossPercent: number
 
   constructor(seed: number, cut: string, { lossPercent = 0, bug = 'none' } = {}) {
-    this.random = seeded(`race/${seed}`)
+    this.random = seededRandom(`race/${seed}`)
     this.#groups = new Groups('users', cut, bug)
     this.#lossPercent = lossPercent
   }
 
-  start(f: TableOperation, text: string, then: (answer: Answer) => void = () => {}): void {
+  start(f: TableOperation, text: string, then: (answer: StatementResult) => void = () => {}): void {
     const record = this.history.invoke(f, text)
     const work = this.#groups.begin(f, text)
-    const step = (answers: readonly Answer[]): void => {
+    const step = (answers: readonly StatementResult[]): void => {
       const next = work.next(answers)
       if (next.done === true) {
         record(next.value)
         then(next.value)
         return
       }
-      const heard = new Map<Ask, Answer>()
+      const heard = new Map<FragmentRequest, StatementResult>()
       for (const ask of next.value)
         this.#send(ask, (answer) => {
           heard.set(ask, answer)
@@ -47,8 +47,8 @@ class Race {
   }
 
   /** A write that times out has happened, never happens, or happens later. */
-  #send(ask: Ask, hear: (answer: Answer) => void): void {
-    const deliver = (): Answer => this.#groups.answer(ask)
+  #send(ask: FragmentRequest, hear: (answer: StatementResult) => void): void {
+    const deliver = (): StatementResult => this.#groups.answer(ask)
     this.#pending.push(() => {
       if (this.random.between(1, 100) > this.#lossPercent) return hear(deliver())
       const fate = this.random.pick(['done', 'lost', 'late'])
@@ -67,7 +67,7 @@ class Race {
   }
 
   /** Alone and without faults. */
-  run(f: TableOperation, text = ''): Answer {
+  run(f: TableOperation, text = ''): StatementResult {
     const record = this.history.invoke(f, text)
     const answer = this.#groups.run(f, text)
     record(answer)
@@ -75,8 +75,8 @@ class Race {
   }
 
   /** Each client counts up in a column of its own, and half of its updates name an account. Returns the answers by column, in order. */
-  count(): ReadonlyMap<string, readonly Answer[]> {
-    const answers = new Map<string, Answer[]>(COLUMNS.map((column) => [column, []]))
+  count(): ReadonlyMap<string, readonly StatementResult[]> {
+    const answers = new Map<string, StatementResult[]>(COLUMNS.map((column) => [column, []]))
     for (const [column, own] of answers) {
       const next = (): void => {
         if (own.length === UPDATES_PER_CLIENT) return
@@ -101,7 +101,7 @@ function faultsAfterMoves(seed: number, options: { lossPercent?: number; bug?: s
   const repair = race.run('update', '1 account=Premium')
   const { count, rows = '' } = race.run('select').facts ?? {}
   race.run('table')
-  const row = readAll(String(rows)).get('1')
+  const row = parseFragmentScan(String(rows)).get('1')
   const faults = [...answers].flatMap(([column, own]) => {
     const value = Number(row?.get(column))
     const acknowledged = own.findLastIndex(({ outcome }) => outcome === 'ok') + 1

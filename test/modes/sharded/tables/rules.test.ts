@@ -1,15 +1,15 @@
 /** The rules of values, writes and repairs, one at a time. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { readTables } from '../../../../src/modes/sharded/tables/declared.ts'
-import { keyIn, keyText } from '../../../../src/modes/sharded/tables/keys.ts'
-import { readRecord, revised } from '../../../../src/modes/sharded/tables/record.ts'
-import { KINDS } from '../../../../src/modes/sharded/tables/schema.ts'
-import type { Answer, Ask } from '../../../../src/modes/sharded/tables/work.ts'
+import { parseTableDefinitions } from '../../../../src/modes/sharded/tables/declared.ts'
+import { encodePrimaryKey, normalizePrimaryKey } from '../../../../src/modes/sharded/tables/keys.ts'
+import { encodeNextVersion, parseRowRecord } from '../../../../src/modes/sharded/tables/record.ts'
+import { COLUMN_TYPES } from '../../../../src/modes/sharded/tables/schema.ts'
+import type { FragmentRequest, StatementResult } from '../../../../src/modes/sharded/tables/work.ts'
 import { Groups, usersCutBy } from './groups.ts'
 
 const [COMPOSED, DECOMPOSED] = ['Zo\u00eb', 'Zoe\u0308']
-const TIMEOUT: Answer = { outcome: 'info', code: 'timeout' }
+const TIMEOUT: StatementResult = { outcome: 'info', code: 'timeout' }
 
 function shown(groups: Groups, question: string): readonly string[] {
   return groups.say('select', question).replace(/ +/g, ' ').split('\n').slice(1, -1)
@@ -22,7 +22,7 @@ describe('values', () => {
       for (let month = 0; month <= 13; month++)
         for (let day = 0; day <= 32; day++) {
           const text = `${year}-${two(month)}-${two(day)}`
-          expect(KINDS.date.accepts(text), text).toBe(new Date(Date.UTC(year, month - 1, day)).toISOString().startsWith(text))
+          expect(COLUMN_TYPES.date.accepts(text), text).toBe(new Date(Date.UTC(year, month - 1, day)).toISOString().startsWith(text))
         }
   })
 
@@ -45,7 +45,7 @@ describe('values', () => {
   })
 
   test('the end of a range must have the form of a date', () => {
-    expect(readTables('t: id day=date, rows day: ..2023-13-01')).toBe('t: day is a date like 1984-12-30, not 2023-13-01')
+    expect(parseTableDefinitions('t: id day=date, rows day: ..2023-13-01')).toBe('t: day is a date like 1984-12-30, not 2023-13-01')
   })
 
   test.each([
@@ -72,8 +72,8 @@ describe('values', () => {
   })
 
   test('an accent does not join the escape before it', () => {
-    const key = keyText(['/\u0307'])
-    expect(keyIn('NFC', key)).toBe(key)
+    const key = encodePrimaryKey(['/\u0307'])
+    expect(normalizePrimaryKey('NFC', key)).toBe(key)
   })
 })
 
@@ -108,8 +108,8 @@ describe('what earlier versions stored', () => {
     )
     fc.assert(
       fc.property(texts, fc.option(fc.string()), (text, columns) => {
-        const record = readRecord(text)
-        expect(readRecord(revised(record, { columns }))).toEqual({ ...record, columns, version: record.version + 1 })
+        const record = parseRowRecord(text)
+        expect(parseRowRecord(encodeNextVersion(record, { columns }))).toEqual({ ...record, columns, version: record.version + 1 })
       }),
       { seed: 4 },
     )
@@ -118,13 +118,13 @@ describe('what earlier versions stored', () => {
 
 describe('an interrupted move', () => {
   /** Moves user 101 to Premium, and returns the write with this number (from 1) undelivered. */
-  function interrupt(users: Groups, write: number): { readonly held: Ask; readonly answer: Answer } {
+  function interrupt(users: Groups, write: number): { readonly held: FragmentRequest; readonly answer: StatementResult } {
     const work = users.begin('update', '101 account=Premium')
-    const writes: Ask[] = []
+    const writes: FragmentRequest[] = []
     let step = work.next([])
     while (step.done !== true)
       step = work.next(step.value.map((ask) => (ask.f === 'cas' && writes.push(ask) === write ? TIMEOUT : users.answer(ask))))
-    return { held: writes[write - 1] as Ask, answer: step.value }
+    return { held: writes[write - 1] as FragmentRequest, answer: step.value }
   }
 
   test.each([
@@ -145,7 +145,7 @@ describe('an interrupted move', () => {
     const users = usersCutBy('account')
     const { held } = interrupt(users, 2)
     const work = users.begin('update', '101 city=Rome')
-    const carry = (asks: unknown) => work.next((asks as readonly Ask[]).map((ask) => users.answer(ask))).value
+    const carry = (asks: unknown) => work.next((asks as readonly FragmentRequest[]).map((ask) => users.answer(ask))).value
     carry(carry(work.next([]).value))
     expect(users.answer(held).code).toBe('conflict')
   })

@@ -1,9 +1,9 @@
 /** A history of operations on one table, written event by event, and the verdict of the check `tables` on it. */
-import { checkerOf } from '../../../../src/check/own-store.ts'
+import { modeStoreChecker } from '../../../../src/check/own-store.ts'
 import { completionEvent, invokeEvent } from '../../../../src/history/entries.ts'
 import type { HistoryEvent } from '../../../../src/history/types.ts'
 import { tables } from '../../../../src/modes/sharded/tables/judge.ts'
-import type { Answer } from '../../../../src/modes/sharded/tables/work.ts'
+import type { StatementResult } from '../../../../src/modes/sharded/tables/work.ts'
 
 const LIMITS = { timeMs: 60_000, configurations: 100_000 }
 
@@ -11,7 +11,7 @@ export class TableHistory {
   readonly #events: HistoryEvent[] = []
 
   /** Returns the function that records the answer. */
-  invoke(f: string, value: string | null): (answer: Answer) => void {
+  invoke(f: string, value: string | null): (answer: StatementResult) => void {
     const process = this.#events.length
     const request = { f, key: 'users', value, timeoutMs: 1_000 }
     this.#events.push({ ...invokeEvent('c1', request, process), process })
@@ -21,7 +21,7 @@ export class TableHistory {
   }
 
   verdict(): string {
-    const { verdict, why } = checkerOf(tables).check(this.#events, LIMITS)
+    const { verdict, why } = modeStoreChecker(tables).check(this.#events, LIMITS)
     return verdict === 'valid' ? verdict : `${verdict}: ${why}`
   }
 }

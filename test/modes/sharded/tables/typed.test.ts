@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { parseLine } from '../../../../src/lab/language/parse.ts'
 import { sharded } from '../../../../src/modes/sharded/sharded.ts'
-import { readWords, valueText } from '../../../../src/modes/sharded/tables/words.ts'
+import { formatFieldValue, parseRowFields } from '../../../../src/modes/sharded/tables/words.ts'
 
 function typed(line: string): unknown {
   const result = parseLine(line, { mode: sharded })
@@ -25,8 +25,10 @@ test('names that are no option of the command are columns, and quotes stay', () 
 
 test('a text comes out of the words as it went in', () => {
   const values = ['Oslo', 'Tel Aviv', 'null', null, '', 'a"b', 'a=b', 'a\\b', 'line\nline', 'ş 日本', '"', '{"a":1}']
-  expect(readWords(values.map(valueText).join(' ')).map(({ value }) => value)).toEqual(values)
-  expect(readWords(values.map((value) => `c_1=${valueText(value)}`).join('  '))).toEqual(values.map((value) => ({ name: 'c_1', value })))
+  expect(parseRowFields(values.map(formatFieldValue).join(' ')).map(({ value }) => value)).toEqual(values)
+  expect(parseRowFields(values.map((value) => `c_1=${formatFieldValue(value)}`).join('  '))).toEqual(
+    values.map((value) => ({ name: 'c_1', value })),
+  )
   // What nobody closes is text as well, and the reader comes to an end.
-  expect(readWords('a "b c').map(({ value }) => value)).toEqual(['a', '"', 'b', 'c'])
+  expect(parseRowFields('a "b c').map(({ value }) => value)).toEqual(['a', '"', 'b', 'c'])
 })

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { textWidth } from '../../../../src/lab/execute/text-width.ts'
-import { column, joinCells } from '../../../../src/ui/screen/draw/cells.ts'
-import { bar, level, sparkline, sparkRows } from '../../../../src/ui/screen/draw/spark.ts'
-import { clock, since, took } from '../../../../src/ui/screen/draw/time.ts'
+import { fitColumn, joinCells } from '../../../../src/ui/screen/draw/cells.ts'
+import { horizontalBar, levelGlyph, sparkline, sparkRows } from '../../../../src/ui/screen/draw/spark.ts'
+import { formatMicros, formatRunOffset, formatRunTime } from '../../../../src/ui/screen/draw/time.ts'
 import { fitRow, rowWidth, span } from '../../../../src/ui/style.ts'
 
 const unicode = { colour: false, ascii: false }
@@ -29,24 +29,28 @@ describe('curves', () => {
   })
 
   it('a bar and a level fill by eighths and never overflow', () => {
-    expect([bar(0, 4, unicode), bar(0.001, 4, unicode), bar(0.5, 4, unicode), bar(1.5, 4, unicode)]).toEqual([
+    expect([
+      horizontalBar(0, 4, unicode),
+      horizontalBar(0.001, 4, unicode),
+      horizontalBar(0.5, 4, unicode),
+      horizontalBar(1.5, 4, unicode),
+    ]).toEqual(['    ', '▏   ', '██  ', '████'])
+    expect([horizontalBar(0.01, 4, ascii), horizontalBar(0.5, 4, ascii), horizontalBar(Number.NaN, 4, ascii)]).toEqual([
+      '#   ',
+      '##  ',
       '    ',
-      '▏   ',
-      '██  ',
-      '████',
     ])
-    expect([bar(0.01, 4, ascii), bar(0.5, 4, ascii), bar(Number.NaN, 4, ascii)]).toEqual(['#   ', '##  ', '    '])
-    expect([0, 0.01, 0.5, 1].map((share) => level(share, unicode)).join('')).toBe(' ▁▄█')
+    expect([0, 0.01, 0.5, 1].map((share) => levelGlyph(share, unicode)).join('')).toBe(' ▁▄█')
   })
 })
 
 describe('time', () => {
   it('is short at every size', () => {
-    expect([0, 12.34 * S, 185.29 * S].map(since)).toEqual(['+0.0s', '+12.3s', '+3:05.2'])
-    expect([340, 1_240, 45_400, 2_310_000].map(took)).toEqual(['340us', '1.2ms', '45ms', '2.3s'])
-    expect(clock(1_001_000_000, true)).toBe('1.001s')
+    expect([0, 12.34 * S, 185.29 * S].map(formatRunOffset)).toEqual(['+0.0s', '+12.3s', '+3:05.2'])
+    expect([340, 1_240, 45_400, 2_310_000].map(formatMicros)).toEqual(['340us', '1.2ms', '45ms', '2.3s'])
+    expect(formatRunTime(1_001_000_000, true)).toBe('1.001s')
     // After hours too it fits the eight cells of the events.
-    expect([5_999.94 * S, 6_005 * S, 60_065.5 * S].map(since)).toEqual(['+99:59.9', '+100:05', '+1001:05'])
+    expect([5_999.94 * S, 6_005 * S, 60_065.5 * S].map(formatRunOffset)).toEqual(['+99:59.9', '+100:05', '+1001:05'])
   })
 })
 
@@ -57,7 +61,7 @@ describe('rows', () => {
   })
 
   it('a column is as wide as was asked, whatever is in it', () => {
-    expect([column('ab', 4, 'right'), column('abcdef', 4), column('a', 4, 'centre')]).toEqual(['  ab', 'abc…', ' a  '])
+    expect([fitColumn('ab', 4, 'right'), fitColumn('abcdef', 4), fitColumn('a', 4, 'centre')]).toEqual(['  ab', 'abc…', ' a  '])
   })
 
   it('no picture is ever wider than asked', () => {
@@ -66,7 +70,7 @@ describe('rows', () => {
       fc.property(fc.array(grapheme, { maxLength: 6 }), fc.integer({ min: 0, max: 40 }), (texts, cells) => {
         const row = texts.map((one) => span(one))
         expect(rowWidth(fitRow(row, cells))).toBeLessThanOrEqual(cells)
-        for (const one of texts) expect(textWidth(column(one, cells))).toBe(cells)
+        for (const one of texts) expect(textWidth(fitColumn(one, cells))).toBe(cells)
       }),
     )
   })

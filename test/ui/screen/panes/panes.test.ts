@@ -1,25 +1,25 @@
 import { describe, expect, it } from 'vitest'
-import { withoutStart } from '../../../../src/stream/ribbon.ts'
+import { withoutStartup } from '../../../../src/stream/ribbon.ts'
 import { emptyScene, type NodeScene, type Scene } from '../../../../src/stream/scene.ts'
 import { headerRows } from '../../../../src/ui/screen/panes/header.ts'
 import { helpRows } from '../../../../src/ui/screen/panes/help-rows.ts'
 import { nodeRows } from '../../../../src/ui/screen/panes/nodes.ts'
-import { ribbonRows } from '../../../../src/ui/screen/panes/ribbon.ts'
-import { sideRows } from '../../../../src/ui/screen/panes/side.ts'
-import { stripRow, stripWindow } from '../../../../src/ui/screen/panes/strip.ts'
+import { healthTimelineRows } from '../../../../src/ui/screen/panes/ribbon.ts'
+import { sidebarRows } from '../../../../src/ui/screen/panes/side.ts'
+import { logStripRow, stripWindow } from '../../../../src/ui/screen/panes/strip.ts'
 import { views } from '../../../../src/ui/screen/views/index.ts'
-import { type Row, rowWidth } from '../../../../src/ui/style.ts'
+import { rowWidth, type StyledRow } from '../../../../src/ui/style.ts'
 import { healthyScene, liveNode } from '../../fake-lab.ts'
 
 const style = { colour: true, ascii: false }
 const moreBy = 'Esc ↑↓'
 const ascii = { colour: false, ascii: true }
-const text = (row: Row | undefined): string =>
+const text = (row: StyledRow | undefined): string =>
   (row ?? [])
     .map((one) => one.text)
     .join('')
     .trimEnd()
-const texts = (rows: readonly Row[]): readonly string[] => rows.map(text)
+const texts = (rows: readonly StyledRow[]): readonly string[] => rows.map(text)
 
 const point = { ms: 1000, ok: 190, fail: 0, info: 8, p50Ms: 1.24, p99Ms: 18.3, sent: {} }
 const busy: Scene = {
@@ -277,8 +277,8 @@ describe('the log strip', () => {
   it('an entry that was overwritten is a cross for a moment', () => {
     const node = { ...liveNode('n1', { last: 6, commit: 3 }), overwritten: { atNs: 10e9, from: 5, to: 7 } }
     const window = stripWindow([node], 20)
-    expect(text(stripRow(node, window, 11e9, style))).toBe('1■■□×××')
-    expect(text(stripRow(node, window, 20e9, style))).toBe('1■■□□□')
+    expect(text(logStripRow(node, window, 11e9, style))).toBe('1■■□×××')
+    expect(text(logStripRow(node, window, 20e9, style))).toBe('1■■□□□')
   })
 
   it('each term has its number, where it fits, and its own tone; a log shorter than the window starts in its column', () => {
@@ -296,30 +296,30 @@ describe('the log strip', () => {
         commit: 9,
       },
     }
-    const row = stripRow(node, stripWindow([node], 20), 0, style)
+    const row = logStripRow(node, stripWindow([node], 20), 0, style)
     expect(text(row)).toBe('1■■2■■15■')
     expect(new Set(row.map((one) => one.tone.replace('-badge', ''))).size).toBe(4)
     // A committed entry is a filled square, also where a number stands in it.
     expect(row.filter((one) => one.tone.endsWith('-badge')).map((one) => one.text)).toEqual(['1', '2', '15'])
     const late: NodeScene = { ...liveNode('n2'), strip: { from: 4, runs: [[2, 2]], last: 5, commit: 4 } }
-    expect(text(stripRow(late, stripWindow([node, late], 20), 0, style))).toBe('···2□')
+    expect(text(logStripRow(late, stripWindow([node, late], 20), 0, style))).toBe('···2□')
   })
 })
 
 describe('the ribbon', () => {
   it('shows each state in a height of its own, and under it what was done', () => {
-    const [band, marks] = texts(ribbonRows({ ...busy, ribbon: withoutStart(busy) }, 72, style))
+    const [band, marks] = texts(healthTimelineRows({ ...busy, ribbon: withoutStartup(busy) }, 72, style))
     expect(band).toBe(` -30 s  ${' '.repeat(24)}${'▂'.repeat(20)}${'▅'.repeat(16)} now`)
     expect(marks).toBe(`${' '.repeat(52)}▲kill n3${' '.repeat(6)}△`)
   })
 
   it('a mark at the right edge has its words before it', () => {
     const scene = { ...busy, marks: [{ atNs: 19.9e9, kind: 'fault' as const, text: 'partition halves' }] }
-    expect(texts(ribbonRows(scene, 72, style))[1]).toMatch(/partition halves▲$/)
+    expect(texts(healthTimelineRows(scene, 72, style))[1]).toMatch(/partition halves▲$/)
   })
 
   it('spans the last two minutes of a long run', () => {
-    expect(texts(ribbonRows({ ...busy, nowNs: 900e9 }, 72, style))[0]).toMatch(/^ -2 min /)
+    expect(texts(healthTimelineRows({ ...busy, nowNs: 900e9 }, 72, style))[0]).toMatch(/^ -2 min /)
   })
 })
 
@@ -328,9 +328,9 @@ describe('the ribbon of a long run', () => {
     const states = ['healthy', 'degraded', 'unhealthy'] as const
     const ribbon = Array.from({ length: 9_000 }, (_, i) => ({ state: states[i % 3] ?? 'healthy', fromNs: i * 2e9 }))
     const late = { nowNs: 18_000e9, marks: [] }
-    const rows = ribbonRows({ ...late, ribbon }, 100, style)
+    const rows = healthTimelineRows({ ...late, ribbon }, 100, style)
     expect(new Set(texts(rows)[0]?.match(/[▂▅█]/g))).toEqual(new Set('▂▅█'))
-    expect(ribbonRows({ ...late, ribbon: ribbon.slice(-100) }, 100, style)).toEqual(rows)
+    expect(healthTimelineRows({ ...late, ribbon: ribbon.slice(-100) }, 100, style)).toEqual(rows)
   })
 })
 
@@ -342,7 +342,7 @@ describe('the side', () => {
       { name: 'at most one leader in each term', holds: true, why: '' },
       { name: 'log matching', holds: false, why: 'n1 and n2 differ at 3' },
     ]
-    const at = (scene: Scene) => texts(sideRows({ ...scene, invariants }, { columns: 40, rows: 24 }, style))
+    const at = (scene: Scene) => texts(sidebarRows({ ...scene, invariants }, { columns: 40, rows: 24 }, style))
     const rows = at({ ...busy, tempo })
     expect(rows[0]).toMatch(/^cluster/)
     expect(rows[1]).toContain('● n1  ● n2  ● n3  ★ n4  ● n5')
@@ -358,8 +358,8 @@ describe('the side', () => {
   it('gives the rules the room of the charts, and counts what still does not fit', () => {
     const invariants = Array.from({ length: 8 }, (_, i) => ({ name: `rule ${i + 1}`, holds: true, why: '' }))
     const scene = { ...busy, tempo, faults: ['n1 dead', 'n2 dead', 'n3 dead'], invariants }
-    expect(texts(sideRows(scene, { columns: 40, rows: 17 }, style))).toContain('✓ rule 8')
-    const rows = texts(sideRows(scene, { columns: 40, rows: 14 }, style))
+    expect(texts(sidebarRows(scene, { columns: 40, rows: 17 }, style))).toContain('✓ rule 8')
+    const rows = texts(sidebarRows(scene, { columns: 40, rows: 14 }, style))
     expect(rows.length).toBe(14)
     expect(rows.at(-1)).toMatch(/^ {2}and \d more$/)
   })

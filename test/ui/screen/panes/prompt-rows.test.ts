@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import { hintRow, keysRow, promptRow } from '../../../../src/ui/screen/panes/prompt-rows.ts'
-import { type ScreenState, startScreen } from '../../../../src/ui/screen/screen-state.ts'
+import { initialScreenState, type ScreenState } from '../../../../src/ui/screen/screen-state.ts'
 import { views } from '../../../../src/ui/screen/views/index.ts'
-import { type Row, rowWidth } from '../../../../src/ui/style.ts'
+import { rowWidth, type StyledRow } from '../../../../src/ui/style.ts'
 
 const style = { colour: true, ascii: false }
-const text = (row: Row): string =>
+const text = (row: StyledRow): string =>
   row
     .map((one) => one.text)
     .join('')
     .trimEnd()
 const state = (more: Partial<ScreenState> = {}, line = '', cursor = line.length): ScreenState => {
-  const fresh = startScreen([])
+  const fresh = initialScreenState([])
   return { ...fresh, ...more, editor: { ...fresh.editor, line, cursor } }
 }
 

@@ -1,11 +1,11 @@
 /** The cluster as a picture: who stands together, who leads there, and what a client gets on each side. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { BentLinks } from '../../../../src/lab/samples/bent-links.ts'
+import { LinkFaultSampler } from '../../../../src/lab/samples/bent-links.ts'
 import { nodeIds } from '../../../../src/machine/ids.ts'
 import { NetworkPlan } from '../../../../src/net/plan.ts'
 import type { Scene } from '../../../../src/stream/scene.ts'
-import { togetherRows } from '../../../../src/ui/screen/panes/together.ts'
+import { topologyRows } from '../../../../src/ui/screen/panes/together.ts'
 import { rowWidth } from '../../../../src/ui/style.ts'
 import { healthyScene, liveNode } from '../../fake-lab.ts'
 
@@ -26,7 +26,7 @@ function sceneOf({ nodes = 5, leads = ['n2'], helpers = [], cut, more }: Case): 
   return {
     ...healthyScene,
     nodes: ids.map((id) => liveNode(id, { leads: leads.includes(id) })),
-    bent: new BentLinks().look(plan)?.bent ?? [],
+    bent: new LinkFaultSampler().sample(plan)?.bent ?? [],
     copies: { key: 'city', readsFrom: 'lead', held: nodeIds(nodes).map((id) => [id, 'Oslo'] as const) },
     answering: nodeIds(nodes),
     ...more,
@@ -34,7 +34,7 @@ function sceneOf({ nodes = 5, leads = ['n2'], helpers = [], cut, more }: Case): 
 }
 
 function drawn(given: Case, columns = 60, rows = 2, ascii = false): readonly string[] {
-  const all = togetherRows(sceneOf(given), { columns, rows }, { colour: false, ascii })
+  const all = topologyRows(sceneOf(given), { columns, rows }, { colour: false, ascii })
   for (const row of all) expect(rowWidth(row)).toBeLessThanOrEqual(columns)
   expect(all.length).toBeLessThanOrEqual(rows)
   return all.map((row) => row.map(({ text }) => text).join(''))

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { MessageRecord } from '../../../../src/stream/events.ts'
-import { foldMessages } from '../../../../src/ui/screen/views/message-folds.ts'
+import { groupMessages } from '../../../../src/ui/screen/views/message-folds.ts'
 import { ascii, drawn, raft, unicode, view } from './scenes.ts'
 
 const at = (ms: number, from: string, to: string, type: string, fate = 'passed', tookUs = 0): MessageRecord => [
@@ -162,7 +162,7 @@ describe('folding', () => {
     ).flat()
 
   it('a run of heartbeats is a row for each stretch of three seconds, and dropped ones are told apart', () => {
-    const folds = foldMessages([...beats('n2', 0, 100), ...beats('n2', 5_000, 10, 'cut')])
+    const folds = groupMessages([...beats('n2', 0, 100), ...beats('n2', 5_000, 10, 'cut')])
     expect(folds.map(({ kind, fate, from, to, count }) => `${kind} ${fate} ×${count} ${from.join()}>${to.join()}`)).toEqual([
       'heartbeat passed ×120 n2>n1,n3',
       'heartbeat passed ×80 n2>n1,n3',
@@ -172,14 +172,14 @@ describe('folding', () => {
 
   it('the heartbeats of two leaders stay two rows', () => {
     const both = [...beats('n2', 0, 20), ...beats('n3', 10, 20)].toSorted(([a], [b]) => a - b)
-    expect(foldMessages(both).map(({ from, to, count }) => `${from.join()}>${to.join()} ×${count}`)).toEqual([
+    expect(groupMessages(both).map(({ from, to, count }) => `${from.join()}>${to.join()} ×${count}`)).toEqual([
       'n2>n1,n3 ×40',
       'n3>n1,n2 ×40',
     ])
   })
 
   it('rare ones fold only what is said in one breath', () => {
-    const folds = foldMessages([at(0, 'n1', 'n2', 'vote'), at(1, 'n1', 'n3', 'vote'), at(200, 'n1', 'n2', 'vote')])
+    const folds = groupMessages([at(0, 'n1', 'n2', 'vote'), at(1, 'n1', 'n3', 'vote'), at(200, 'n1', 'n2', 'vote')])
     expect(folds.map(({ to, count }) => `${to.join()} ×${count}`)).toEqual(['n2,n3 ×2', 'n2 ×1'])
   })
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { modes } from '../../../../src/modes/registry.ts'
-import { viewWords } from '../../../../src/ui/screen/view-words.ts'
+import { viewLabels } from '../../../../src/ui/screen/view-words.ts'
 import { ascii, drawn, raft, unicode, view, withLogs } from './scenes.ts'
 
 describe('ring or log', () => {
@@ -143,6 +143,6 @@ describe('ring or log', () => {
 })
 
 it('every mode has its own name for the view', () => {
-  const names = [...modes].map(([name, { banner }]) => [name, viewWords(view('ring or log'), banner ?? null).name])
+  const names = [...modes].map(([name, { banner }]) => [name, viewLabels(view('ring or log'), banner ?? null).name])
   expect(Object.fromEntries(names)).toEqual({ raft: 'log', primary: 'log', dynamo: 'ring', sharded: 'parts', jobs: 'tasks' })
 })

@@ -1,7 +1,7 @@
 /** Scenes made by hand, and any scene at all. */
 import fc from 'fast-check'
 import type { LogStrip } from '../../../../src/modes/face.ts'
-import type { BentLink, MessageRecord } from '../../../../src/stream/events.ts'
+import type { ImpairedLink, MessageRecord } from '../../../../src/stream/events.ts'
 import { emptyScene, type NodeScene, type Scene } from '../../../../src/stream/scene.ts'
 import type { Area, BodyView, ViewState } from '../../../../src/ui/screen/types.ts'
 import { views } from '../../../../src/ui/screen/views/index.ts'
@@ -51,7 +51,7 @@ const words = fc.string({ unit: 'grapheme', maxLength: 60 })
 const fate = fc.constantFrom('passed', 'passed', 'passed', 'cut', 'loss', 'unmapped', 'rate', 'toString')
 const kind = fc.constantFrom('vote', 'vote-reply', 'heartbeat', 'append+2', 'append+', 'fragment', '?', 'constructor')
 const record: fc.Arbitrary<MessageRecord> = fc.tuple(fc.nat(30_000_000), id, id, kind, fate, fc.nat(2_000_000))
-const bent: fc.Arbitrary<BentLink> = fc.record({
+const bent: fc.Arbitrary<ImpairedLink> = fc.record({
   from: id,
   to: id,
   cut: fc.boolean(),
